@@ -38,7 +38,7 @@ impl Changes {
 
     /// Marks one record as changed; see [`LedgerOf::touch`](super::LedgerOf::touch).
     #[inline]
-    pub(super) fn mark(&mut self, table: Table, slot: Slot) {
+    pub(crate) fn mark(&mut self, table: Table, slot: Slot) {
         let is_new = self.tables[usize::from(table.number()) - 1].mark(slot as usize);
         self.count += usize::from(is_new);
     }

@@ -16,7 +16,7 @@ use super::undo::Undo;
 use super::volumes::ArchiveState;
 use crate::header::Header;
 use crate::rules::Rule;
-use crate::state::RecordKey;
+use crate::state::{RecordKey, Table};
 use crate::table::HashSeed;
 use crate::types::Timestamp;
 
@@ -33,6 +33,9 @@ pub trait Parts: Sized + 'static {
 
     /// Appends the encoding of a record of any part.
     fn encode_record(ledger: &LedgerOf<Self>, key: RecordKey, out: &mut Vec<u8>);
+
+    /// Returns the set that tracks a table's changed records.
+    fn changes_of(ledger: &mut LedgerOf<Self>, table: Table) -> &mut Changes;
 
     /// Emits the lot movements of the event that was just emitted.
     fn after_event(ledger: &mut LedgerOf<Self>, cx: &mut Context<'_>);
@@ -52,7 +55,8 @@ pub struct LedgerOf<P: Parts> {
     pub(crate) undo: Undo,
     pub(crate) pipeline: PrefetchPipeline,
     pub(super) archive: ArchiveState,
-    pub(super) changes: Changes,
+    /// The changed records, apart from those of the venue's view of positions.
+    pub(crate) changes: Changes,
 }
 
 impl<P: Parts> LedgerOf<P> {
@@ -93,17 +97,5 @@ impl<P: Parts> LedgerOf<P> {
     /// Returns whether a rule applies at the current feature level.
     pub(crate) fn has(&self, rule: Rule) -> bool {
         self.header.feature_level >= rule.since()
-    }
-
-    /// Returns the number of changed records that have not been taken yet.
-    #[must_use]
-    pub fn change_count(&self) -> usize {
-        self.changes.count()
-    }
-
-    /// Moves the keys of roughly `enough` changed records into `changes`, without duplicates. Each call resumes a
-    /// round-robin scan of the tables and their slots, so every changed record is eventually taken.
-    pub fn take_changes(&mut self, changes: &mut Vec<RecordKey>, enough: usize) {
-        self.changes.take(changes, enough);
     }
 }

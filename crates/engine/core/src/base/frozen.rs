@@ -64,6 +64,13 @@ impl Frozen {
         }
     }
 
+    /// Keeps the bytes of a record that [must be copied](Self::must_copy).
+    #[cold]
+    pub fn save(&mut self, key: RecordKey, bytes: Vec<u8>) {
+        self.clear(key);
+        self.saved.insert(key, bytes.into_boxed_slice());
+    }
+
     /// Clears a record's bit, and returns whether it was set.
     fn clear(&mut self, RecordKey { table, slot }: RecordKey) -> bool {
         let was_set = self.must_copy(table, slot);
@@ -89,7 +96,7 @@ impl<P: Parts> LedgerOf<P> {
     /// Panics if the table cannot be frozen.
     pub fn freeze(&mut self, table: Table, slots: Range<Slot>) {
         assert!(Self::can_freeze(table), "table {table:?} cannot be frozen");
-        self.changes.frozen.add(table, slots);
+        P::changes_of(self, table).frozen.add(table, slots);
     }
 
     /// Appends the bytes that a record had when it was frozen, in the format of [`Self::encode_record`], and unfreezes
@@ -98,7 +105,7 @@ impl<P: Parts> LedgerOf<P> {
     /// # Panics
     /// Panics if the record is not frozen or was already read.
     pub fn read_frozen(&mut self, key: RecordKey, out: &mut Vec<u8>) {
-        let frozen = &mut self.changes.frozen;
+        let frozen = &mut P::changes_of(self, key.table).frozen;
         let is_unchanged = frozen.clear(key);
         frozen.unread -= 1;
         if is_unchanged {
@@ -115,7 +122,7 @@ impl<P: Parts> LedgerOf<P> {
         if self.changes.frozen.must_copy(table, slot) {
             let mut bytes = Vec::with_capacity(table.record_len());
             P::encode_record(self, RecordKey { table, slot }, &mut bytes);
-            self.save_bytes(RecordKey { table, slot }, bytes);
+            self.changes.frozen.save(RecordKey { table, slot }, bytes);
         }
         self.changes.mark(table, slot);
     }
@@ -124,16 +131,9 @@ impl<P: Parts> LedgerOf<P> {
     #[inline]
     pub(crate) fn touch_new(&mut self, table: Table, slot: Slot) {
         if self.changes.frozen.must_copy(table, slot) {
-            self.save_bytes(RecordKey { table, slot }, vec![0; table.record_len()]);
+            self.changes.frozen.save(RecordKey { table, slot }, vec![0; table.record_len()]);
         }
         self.changes.mark(table, slot);
-    }
-
-    #[cold]
-    fn save_bytes(&mut self, key: RecordKey, bytes: Vec<u8>) {
-        let frozen = &mut self.changes.frozen;
-        frozen.clear(key);
-        frozen.saved.insert(key, bytes.into_boxed_slice());
     }
 
     pub(crate) fn prefetch_mark(&self, balance: Slot) {
@@ -150,7 +150,7 @@ mod tests {
         Transaction, VoidPending,
     };
     use crate::fixture::{ANN, BOB, BOLT, Exchange, FEES, ISSUER, USD, limit, pending, transfer};
-    use crate::ledger::Ledger;
+    use crate::ledger::{AllParts, Ledger};
     use crate::shop::{GLUE, SHELF, SUPPLIER, Shop, YARD};
     use crate::types::{
         AccountId, AccountState, Amount, CommandId, Line, Metadata, MetadataEntry, Price, Quantity, Side,
@@ -269,8 +269,10 @@ mod tests {
             keys.for_each(|key| read_one(&mut exchange, key));
             assert_eq!(read, before);
             assert_ne!(encoded(&exchange.ledger), before);
-            let Frozen { unread, saved, .. } = &exchange.ledger.changes.frozen;
-            assert_eq!((*unread, saved.len()), (0, 0));
+            for table in Frozen::TABLES {
+                let Frozen { unread, saved, .. } = &AllParts::changes_of(&mut exchange.ledger, table).frozen;
+                assert_eq!((*unread, saved.len()), (0, 0));
+            }
         }
     }
 

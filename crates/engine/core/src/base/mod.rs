@@ -20,6 +20,7 @@ mod undo;
 mod venue_keys;
 mod volumes;
 
+pub use changes::Changes;
 pub use composition::{LedgerOf, Parts};
 pub use context::{Application, Context};
 pub(crate) use deadlines::{Deadline, Due};

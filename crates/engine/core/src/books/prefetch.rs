@@ -71,12 +71,12 @@ impl<P: BooksHooks> LedgerOf<P> {
         });
     }
 
-    /// Stage 4: prefetches the names and the balances.
+    /// Stage 4: prefetches the long names, which are not inline, and the balances.
     fn prefetch_leg_balances(&mut self, index: usize, legs: &[Leg]) {
         self.update_legs(index, legs, |ledger, _, _, hints| {
             let Some(account) = hints.account else { return hints };
             if let Some(name) = ledger.books.name_in(account) {
-                prefetch_at(name.as_str().as_bytes(), 0);
+                prefetch_at(name.as_bytes(), 0);
             }
             let balance = ledger.books.balances.entries.guess(hints.hash).inspect(|slot| ledger.prefetch_mark(*slot));
             SideHints { balance, ..hints }

@@ -23,6 +23,7 @@ impl Ledger {
     /// Unfinished bulk cancellations and auctions, and reached stop orders, come first. Processes at most a few
     /// thousand per call, and returns whether more may be due.
     pub fn end_due(&mut self, application: &Application, effects: &mut Effects) -> bool {
+        self.venue.update_position_view();
         let cx = &mut Context::new(application, effects);
         for _ in 0..DEADLINES_PER_STEP {
             // Return after each record of a bulk cancellation or an uncrossing. Such a record can be large, so the

@@ -2,15 +2,15 @@
 
 use super::Ledger;
 use crate::access::{Access, AccessHooks};
-use crate::base::{Context, Parts};
+use crate::base::{Changes, Context, Parts};
 use crate::books::{Books, BooksHooks, Inflow};
 use crate::event::Posting;
 use crate::plants::{Plants, PlantsHooks};
 use crate::rejection::Rejection;
-use crate::state::RecordKey;
+use crate::state::{RecordKey, Table};
 use crate::table::Slot;
 use crate::types::{AccountId, AccountName, AssetId, CancelReason, CommandId, PlantId, PrincipalId, Quantity};
-use crate::venue::{CancelledOrders, Venue, VenueHooks};
+use crate::venue::{CancelledOrders, PositionView, Venue, VenueHooks};
 
 /// The parts of the [`Ledger`].
 #[derive(Debug)]
@@ -24,6 +24,10 @@ impl Parts for AllParts {
 
     fn encode_record(ledger: &Ledger, key: RecordKey, out: &mut Vec<u8>) {
         ledger.encode_record(key, out);
+    }
+
+    fn changes_of(ledger: &mut Ledger, table: Table) -> &mut Changes {
+        if PositionView::TABLES.contains(&table) { ledger.venue.position_view_changes() } else { &mut ledger.changes }
     }
 
     #[inline]
@@ -62,7 +66,7 @@ impl BooksHooks for AllParts {
 
     #[inline]
     fn roll_back(ledger: &mut Ledger) {
-        ledger.roll_back_positions();
+        ledger.venue.roll_back_positions();
         ledger.roll_back_plants();
     }
 

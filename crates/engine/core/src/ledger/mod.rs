@@ -157,7 +157,7 @@ impl Ledger {
             index += chain.len();
         }
         self.store_values();
-        self.add_queued_fills();
+        self.venue.update_position_view();
         history.applied(effects);
     }
 

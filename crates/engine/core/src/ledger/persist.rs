@@ -42,6 +42,22 @@ impl Ledger {
         out.resize(end, 0);
     }
 
+    /// Returns the number of changed records that have not been taken yet.
+    #[must_use]
+    pub fn change_count(&self) -> usize {
+        self.changes.count() + self.venue.position_view_change_count()
+    }
+
+    /// Moves the keys of roughly `enough` changed records into `changes`, without duplicates. Each call resumes a
+    /// round-robin scan of the tables and their slots, so every changed record is eventually taken.
+    pub fn take_changes(&mut self, changes: &mut Vec<RecordKey>, enough: usize) {
+        let total = self.change_count().max(1);
+        for set in [&mut self.changes, self.venue.position_view_changes()] {
+            let share = (enough.min(total) * set.count()).div_ceil(total);
+            set.take(changes, share);
+        }
+    }
+
     /// Returns the keys of all records in the state, table by table.
     pub fn records(&self) -> impl Iterator<Item = RecordKey> {
         std::iter::once(RecordKey { table: Table::Header, slot: HEADER_SLOT })

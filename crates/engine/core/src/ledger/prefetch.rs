@@ -10,8 +10,9 @@
 //! lookups. Nothing in this module affects an outcome.
 
 use super::Ledger;
-use crate::base::{Context, RING_SIZE, STAGE_DISTANCE, STAGES};
+use crate::base::{Context, LEGS_MAX, RING_SIZE, STAGE_DISTANCE, STAGES};
 use crate::command::{Body, Command};
+use crate::prefetch::{prefetch, prefetch_at};
 
 impl Ledger {
     /// Advances the pipeline before the command at index `current` runs. Later commands move on by one stage.
@@ -24,6 +25,7 @@ impl Ledger {
         while self.pipeline.next <= current + STAGES * STAGE_DISTANCE {
             let next = self.pipeline.next;
             self.pipeline.next += 1;
+            prefetch_commands(commands, next);
             if let Some(command) = commands.get(next) {
                 cx.history().prefetch(&command.key());
             }
@@ -55,6 +57,20 @@ impl Ledger {
                 }
             }
         }
+    }
+}
+
+/// Prefetches the commands that will enter the pipeline after `next`, and then what they point to. Another thread may have
+/// decoded them.
+#[inline]
+fn prefetch_commands(commands: &[Command], next: usize) {
+    prefetch_at(commands, next + 2 * STAGE_DISTANCE);
+    let Some(command) = commands.get(next + STAGE_DISTANCE) else { return };
+    if let Body::Transaction(new) = &command.body {
+        new.legs.iter().take(LEGS_MAX).for_each(prefetch);
+    }
+    if let Some(annotations) = &command.annotations {
+        prefetch(&**annotations);
     }
 }
 

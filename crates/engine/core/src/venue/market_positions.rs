@@ -6,22 +6,17 @@
 //! A cancelled or corrected trade changes the share of every later reduction. The cost is then unknown until the position
 //! next reaches or crosses zero, and queries compute it from the history. All other totals stay exact.
 //!
-//! No command reads these positions, so fills are queued and added in batches, whose cache misses overlap.
+//! Commands only list the changes. The records are in the [view](super::position_view).
 
 use super::average_cost::scaled;
 use super::earlier_trades::EarlierTrades;
 use super::hooks::VenueHooks;
 use crate::base::LedgerOf;
-use crate::base::slots::{Keyed, KeyedTable};
+use crate::base::slots::Keyed;
 use crate::codec::record;
 use crate::event::{SettledTrade, Trade, TradeTerms};
 use crate::rules::Rule;
-use crate::state::Table;
-use crate::table::HashSeed;
 use crate::types::{AccountId, Amount, MarketId, Price, Quantity, Side};
-
-/// The number of fills whose positions are prefetched together.
-const BATCH_FILLS: usize = 32;
 
 record! {
     /// The result of an account's trades in one market. Quantities and costs are negative for a short position.
@@ -65,17 +60,41 @@ impl Keyed for MarketPosition {
     }
 }
 
-/// The positions of all accounts.
-#[derive(Debug)]
-pub struct MarketPositions {
-    pub entries: KeyedTable<MarketPosition>,
-    /// Empty between proposals.
-    queue: Vec<((AccountId, MarketId), Fill)>,
+/// A change of a position by market.
+#[derive(Debug, Clone, Copy)]
+pub struct MarketChange {
+    pub account: AccountId,
+    pub market: MarketId,
+    fill: Fill,
+    step: MarketStep,
 }
 
-impl MarketPositions {
-    pub fn new(seed: HashSeed) -> Self {
-        Self { entries: KeyedTable::new(seed), queue: Vec::new() }
+#[derive(Debug, Clone, Copy)]
+enum MarketStep {
+    Fill,
+    /// The fill is cancelled, or replaced by a correction.
+    Removal,
+    /// The fill replaces one that was removed.
+    Correction,
+}
+
+impl MarketChange {
+    fn new(account: AccountId, terms: &TradeTerms, step: MarketStep) -> Self {
+        Self { account, market: terms.market, fill: Fill::of(account, terms), step }
+    }
+
+    #[inline]
+    pub fn apply_to(&self, position: &mut MarketPosition) {
+        let side = position.totals.quantity.signum();
+        match self.step {
+            MarketStep::Fill => position.totals.add(self.fill),
+            MarketStep::Removal => position.totals.revise(self.fill, -1),
+            MarketStep::Correction => position.totals.revise(self.fill, 1),
+        }
+        position.is_revised = match self.step {
+            MarketStep::Fill => position.is_revised && position.totals.quantity.signum() == side,
+            MarketStep::Removal | MarketStep::Correction => true,
+        };
     }
 }
 
@@ -153,67 +172,41 @@ impl From<TradeTotals> for EarlierTrades {
 impl<P: VenueHooks> LedgerOf<P> {
     #[inline]
     pub(super) fn queue_book_fills(&mut self, trade: &Trade) {
-        let fill = |side, fee| Fill::new(side, trade.quantity, trade.notional, trade.price, fee);
-        self.queue_fill((trade.taker_account, trade.market), fill(trade.taker_side, trade.taker_fee));
-        self.queue_fill((trade.maker_account, trade.market), fill(trade.taker_side.opposite(), trade.maker_fee));
+        let change = |account, side, fee| MarketChange {
+            account,
+            market: trade.market,
+            fill: Fill::new(side, trade.quantity, trade.notional, trade.price, fee),
+            step: MarketStep::Fill,
+        };
+        self.change_market_position(change(trade.taker_account, trade.taker_side, trade.taker_fee));
+        self.change_market_position(change(trade.maker_account, trade.taker_side.opposite(), trade.maker_fee));
     }
 
     pub(super) fn queue_reported_fills(&mut self, terms: &TradeTerms) {
         for account in [terms.buyer, terms.seller] {
-            self.queue_fill((account, terms.market), Fill::of(account, terms));
+            self.change_market_position(MarketChange::new(account, terms, MarketStep::Fill));
         }
-    }
-
-    fn queue_fill(&mut self, key: (AccountId, MarketId), fill: Fill) {
-        if !self.has(Rule::Positions) {
-            return;
-        }
-        assert!(!self.undo.is_active(), "a trade is never rolled back");
-        if self.venue.market_positions.queue.len() == BATCH_FILLS {
-            self.add_queued_fills();
-        }
-        self.venue.market_positions.entries.prefetch(key);
-        self.venue.market_positions.queue.push((key, fill));
-    }
-
-    pub(crate) fn add_queued_fills(&mut self) {
-        let mut queue = std::mem::take(&mut self.venue.market_positions.queue);
-        let entries = &self.venue.market_positions.entries;
-        queue.iter().for_each(|(key, _)| _ = entries.guess(entries.prefetch(*key)));
-        for (key, fill) in queue.drain(..) {
-            let position = self.market_position_mut(key);
-            let side = position.totals.quantity.signum();
-            position.totals.add(fill);
-            position.is_revised &= position.totals.quantity.signum() == side;
-        }
-        self.venue.market_positions.queue = queue;
     }
 
     /// Replaces a trade with its correction, or with nothing. The fees of `old` are those that are refunded.
     pub(super) fn revise_market_positions(&mut self, old: &SettledTrade, new: Option<&TradeTerms>) {
-        if !self.has(Rule::Positions) || Some(old.original) <= self.positions_upgraded_at() {
+        if Some(old.original) <= self.positions_upgraded_at() {
             return;
         }
-        self.add_queued_fills();
         for account in [old.terms.buyer, old.terms.seller] {
-            let position = self.market_position_mut((account, old.terms.market));
-            position.is_revised = true;
-            position.totals.revise(Fill::of(account, &old.terms), -1);
+            self.change_market_position(MarketChange::new(account, &old.terms, MarketStep::Removal));
             if let Some(new) = new {
-                position.totals.revise(Fill::of(account, new), 1);
+                self.change_market_position(MarketChange::new(account, new, MarketStep::Correction));
             }
         }
     }
 
-    fn market_position_mut(&mut self, (account, market): (AccountId, MarketId)) -> &mut MarketPosition {
-        if let Some(slot) = self.venue.market_positions.entries.slot((account, market)) {
-            self.touch(Table::MarketPosition, slot);
-            return &mut self.venue.market_positions.entries[slot];
+    #[inline]
+    fn change_market_position(&mut self, change: MarketChange) {
+        if self.has(Rule::Positions) {
+            assert!(!self.undo.is_active(), "a trade is never rolled back");
+            self.venue.position_changes.push_of_market(change);
         }
-        let position = MarketPosition { account, market, totals: TradeTotals::default(), is_revised: false };
-        let slot = self.venue.market_positions.entries.push(position);
-        self.touch_new(Table::MarketPosition, slot);
-        &mut self.venue.market_positions.entries[slot]
     }
 
     /// Returns the totals of an account's trades after [`Self::positions_upgraded_at`], in one market or in all, in id order.
@@ -227,8 +220,8 @@ impl<P: VenueHooks> LedgerOf<P> {
             || self.balances(account).flat_map(|balance| self.markets_of(balance.asset)).map(|it| it.id).collect();
         let mut markets = market.map_or_else(of_balances, |market| vec![market]);
         markets.sort_unstable();
-        let positions =
-            markets.into_iter().filter_map(|market| self.venue.market_positions.entries.find((account, market)));
+        let stored = self.venue.position_view().by_market();
+        let positions = markets.into_iter().filter_map(|market| stored.find((account, market)));
         positions.map(|position| (!position.is_revised).then_some((position.market, position.totals))).collect()
     }
 }

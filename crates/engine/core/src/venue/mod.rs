@@ -32,10 +32,13 @@ mod limits;
 mod market_positions;
 mod markets;
 mod matching;
+mod opening;
 mod order_lists;
 mod order_table;
 mod orders;
 mod persist;
+mod position_changes;
+mod position_view;
 mod positions;
 mod prefetch;
 mod prices;
@@ -63,14 +66,13 @@ mod unit_fees;
 
 use std::collections::BTreeSet;
 
-use average_cost::Position;
 use capture::Capture;
 use control::PeakSearches;
 use indications::Indications;
 use limits::Limits;
-use market_positions::MarketPositions;
 use markets::MarketEntry;
 use orders::Orders;
+use position_view::ViewState;
 use positions::Positions;
 use prices::PriceRevision;
 use revised_fees::{allows_fees_of, fee_refunds};
@@ -80,7 +82,7 @@ use terms::TradingTerms;
 use unit_fees::{CARRIED_ROUNDING_MAX, FeeFunds, Fill, Party, new_order_fees};
 
 use crate::base::slots::KeyedTable;
-use crate::table::{HashSeed, Index, Slot};
+use crate::table::{HashSeed, Index};
 use crate::types::{AccountId, AssetId, MarketId};
 
 pub use average_cost::scaled;
@@ -95,6 +97,8 @@ pub use earlier_trades::EarlierTrades;
 pub(crate) use hooks::VenueHooks;
 pub use market_positions::TradeTotals;
 pub(crate) use persist::VenueRows;
+pub use position_changes::PositionChanges;
+pub use position_view::PositionView;
 pub use positions::AssetPosition;
 pub(crate) use undo::UndoneEvent;
 
@@ -117,11 +121,9 @@ pub struct Venue {
     limits: Limits,
     terms: TradingTerms,
     positions: Positions,
-    market_positions: MarketPositions,
+    position_view: ViewState,
+    position_changes: PositionChanges,
     capture: Capture,
-    /// The earlier records of the positions that may be rolled back. There is at most one per posting, so they have no
-    /// limit of their own.
-    undo_log: Vec<(Slot, Option<Position>)>,
 }
 
 impl Venue {
@@ -138,10 +140,10 @@ impl Venue {
             schedule: Schedule::default(),
             limits: Limits::default(),
             terms: TradingTerms::default(),
-            positions: Positions::new(seed),
-            market_positions: MarketPositions::new(seed),
+            positions: Positions::default(),
+            position_view: ViewState::Present(Box::new(PositionView::new(seed))),
+            position_changes: PositionChanges::default(),
             capture: Capture::default(),
-            undo_log: Vec::new(),
         }
     }
 
@@ -150,7 +152,7 @@ impl Venue {
     }
 
     #[cfg(test)]
-    pub(crate) fn corrupt_order(&mut self, slot: Slot) -> &mut records::Order {
+    pub(crate) fn corrupt_order(&mut self, slot: crate::table::Slot) -> &mut records::Order {
         &mut self.orders.entries[slot].order
     }
 }

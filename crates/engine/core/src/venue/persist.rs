@@ -59,12 +59,9 @@ impl<P: VenueHooks> LedgerOf<P> {
 
     /// Completes the restore of the venue, after its pieces.
     pub(crate) fn restore_venue(&mut self, rows: VenueRows) -> Result<(), RestoreError> {
-        for (_, position) in dense(Table::Position, rows.positions)? {
-            self.venue.positions.entries.push(position);
-        }
-        for (_, position) in dense(Table::MarketPosition, rows.market_positions)? {
-            self.venue.market_positions.entries.push(position);
-        }
+        let by_asset = dense(Table::Position, rows.positions)?.into_iter().map(|(_, position)| position);
+        let by_market = dense(Table::MarketPosition, rows.market_positions)?.into_iter().map(|(_, position)| position);
+        self.venue.position_view_mut().restore(by_asset, by_market);
         while self.defer_expiry() {}
         Ok(())
     }
@@ -168,8 +165,8 @@ impl Venue {
             Table::Stop => put(self.orders.stops.get(&slot), out),
             Table::PhaseChange => put(self.schedule.entries.get(slot), out),
             Table::TradingLimits => put(self.limits.entries.get(slot), out),
-            Table::Position => put(self.positions.entries.get(slot), out),
-            Table::MarketPosition => put(self.market_positions.entries.get(slot), out),
+            Table::Position => put(self.position_view().by_asset().get(slot), out),
+            Table::MarketPosition => put(self.position_view().by_market().get(slot), out),
             _ => unreachable!("{table:?} is not a table of the venue"),
         }
     }
@@ -184,8 +181,8 @@ impl Venue {
     }
 
     pub(crate) fn position_records(&self) -> impl Iterator<Item = RecordKey> {
-        keys_in(Table::Position, 0..self.positions.entries.len())
-            .chain(keys_in(Table::MarketPosition, 0..self.market_positions.entries.len()))
+        keys_in(Table::Position, 0..self.position_view().by_asset().len())
+            .chain(keys_in(Table::MarketPosition, 0..self.position_view().by_market().len()))
     }
 
     fn restore_stops(&mut self, rows: Vec<(Slot, Stop)>) -> Result<(), RestoreError> {

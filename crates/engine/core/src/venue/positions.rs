@@ -3,24 +3,25 @@
 //! An asset is valued in the quote asset of its first price, its *currency*. The balances that exist at that moment
 //! cost that price. Afterwards, a trade in that currency counts at its own price, and every other change of a balance
 //! counts at the mark. A balance gets a record when it first changes, so an asset without a price costs nothing.
+//!
+//! Commands only list these changes. The records are in the [view](super::position_view).
 
 use std::collections::BTreeMap;
 
 use super::Venue;
 use super::amend::Listing;
-use super::average_cost::{Average, FINE_UNIT, FinePrice, Position, scaled, value};
+use super::average_cost::{FINE_UNIT, FinePrice, scaled, value};
 use super::earlier_trades::EarlierTrades;
 use super::hooks::VenueHooks;
 use super::markets::{MarketEntry, ReportedPrice};
+use super::opening::{Holding, Opening};
+use super::position_changes::{AssetChange, AssetStep, TradeRevision};
 use super::undo::UndoneEvent;
-use crate::base::slots::KeyedTable;
 use crate::base::{BrokenInvariant, Context, LedgerOf, TermsKey, ensure};
 use crate::books::records::Balance;
-use crate::codec::record;
 use crate::event::{SettledTrade, TradeTerms};
 use crate::rules::{POSITIONS_SINCE, Rule};
-use crate::state::Table;
-use crate::table::{HashSeed, Slot};
+use crate::table::Slot;
 use crate::types::{AccountId, AssetId, MarketId, Price, Sequence, Side};
 
 pub use super::average_cost::Deal;
@@ -31,11 +32,9 @@ const REPORTED_PRICES_MAX: usize = 32;
 /// Stands for the reported trades whose prices a market no longer keeps. No revision removes it, and it gives no mark.
 const FORGOTTEN_REPORTS: ReportedPrice = ReportedPrice { original: Sequence(0), price: Price(0) };
 
-/// The positions of all accounts.
-#[derive(Debug)]
+/// What the positions of all accounts have in common.
+#[derive(Debug, Default)]
 pub struct Positions {
-    /// The records.
-    pub entries: KeyedTable<Position>,
     /// The markets and the first price of each asset, by the asset's slot. It ends with the last asset that has a market.
     assets: Vec<TradedAsset>,
     /// The last event without positions, if the ledger had markets by then.
@@ -47,25 +46,6 @@ struct TradedAsset {
     /// The markets that have this base asset, oldest first.
     markets: Vec<Slot>,
     opening: Option<Opening>,
-}
-
-record! {
-    /// The first price of an asset.
-    #[derive(Copy)]
-    pub struct Opening {
-        /// The asset of the price.
-        pub currency: AssetId,
-        /// The price with which the records of positions start.
-        pub price: FinePrice,
-        /// The price after revisions of its trade. Queries add the difference.
-        pub revised: FinePrice,
-        /// The last event before the price.
-        pub at: Sequence,
-        /// `revised` is the price of the market at this event, or of the trade that follows `at`.
-        pub priced_at: Sequence,
-        /// Whether the asset had trades before this price, in a market whose currency did not count then.
-        pub follows_trades: bool,
-    }
 }
 
 /// A balance with its cost and its profit. Amounts are in the quote asset of `market`.
@@ -102,11 +82,6 @@ impl Deal {
     }
 }
 
-/// Returns a transfer of a quantity into a balance, at a mark.
-fn transfer(quantity: i128, price: FinePrice, whole: u64) -> Deal {
-    Deal { quantity, price, proceeds: value(-quantity, price, whole), fee: 0 }
-}
-
 impl MarketEntry {
     /// Returns the price at which positions are valued: the reference price, or else that of the newest reported trade.
     fn mark(&self) -> Option<Price> {
@@ -135,62 +110,7 @@ impl MarketEntry {
     }
 }
 
-impl Opening {
-    const fn new(currency: AssetId, price: FinePrice, at: Sequence) -> Self {
-        Self { currency, price, revised: price, at, priced_at: at, follows_trades: false }
-    }
-
-    /// Returns whether a position started from this price, and not from an earlier one that was cancelled.
-    fn has_started(self, position: &Position) -> bool {
-        position.opened_at == self.at
-    }
-
-    /// Returns a position as if it had started from the revised price.
-    fn revise(self, mut position: Position, whole: u64) -> Position {
-        let difference = self.revised - self.price;
-        position.proceeds =
-            position.proceeds.saturating_sub(value(position.opening_quantity.into(), difference, whole));
-        position.average.price = position.average.price.saturating_add(scaled(
-            difference,
-            position.average.opening_weight.into(),
-            FINE_UNIT,
-        ));
-        position
-    }
-
-    /// Returns the position of a balance that has not changed since this price.
-    fn position(self, balance: &Balance, whole: u64) -> Position {
-        let opening_weight = if balance.posted.0 == 0 { 0 } else { FINE_UNIT as i64 };
-        let average = Average {
-            price: self.price,
-            run_through: self.at,
-            quantity: balance.posted.0,
-            opening_weight,
-            is_estimate: self.follows_trades,
-            ..Average::default()
-        };
-        Position {
-            account: balance.account,
-            asset: balance.asset,
-            average,
-            before_turn: average,
-            proceeds: value(-i128::from(balance.posted.0), self.price, whole),
-            fees: 0,
-            reduced_at: Sequence(0),
-            opening_quantity: balance.posted.0,
-            opened_at: self.at,
-            transferred_at: Sequence(0),
-            transfer_price: 0,
-        }
-    }
-}
-
 impl Positions {
-    /// Creates an empty table.
-    pub fn new(seed: HashSeed) -> Self {
-        Self { entries: KeyedTable::new(seed), assets: Vec::new(), upgraded_at: None }
-    }
-
     pub(super) fn add_market(&mut self, base: Slot, market: Slot) {
         self.assets.resize_with(self.assets.len().max(base as usize + 1), TradedAsset::default);
         self.assets[base as usize].markets.push(market);
@@ -317,41 +237,22 @@ impl<P: VenueHooks> LedgerOf<P> {
         cx: &mut Context<'_>,
     ) {
         let Some(deal) = deal else { return self.post(balance, amount, hold, cx) };
-        let at = self.next_sequence();
-        let (position, held) = self.position_mut(balance);
-        position.apply(held, deal, at);
+        self.change_position(balance, AssetStep::Trade(deal));
         self.post_without_position(balance, amount, hold, cx);
     }
 
     /// Applies a transfer that is about to be posted to a balance of a valued asset.
     #[inline(never)]
     pub(crate) fn transfer_position(&mut self, balance: Slot, quantity: i128) {
-        let asset = self.books.balances().entries[balance].asset;
-        let mark = self.venue.mark_of(asset);
-        let (whole, at) = (self.whole_unit(asset), self.next_sequence());
-        let (position, held) = self.position_mut(balance);
-        let price = mark.unwrap_or(position.average.price);
-        position.apply(held, transfer(quantity, price, whole), at);
-        (position.transferred_at, position.transfer_price) = (at, price);
+        let mark = self.venue.mark_of(self.books.balances().entries[balance].asset);
+        self.change_position(balance, AssetStep::Transfer { quantity, mark });
     }
 
-    /// Applies a reversal that is about to be posted. A position keeps the mark of only its last transfer. The reversal of
-    /// any other counts at the current mark, and makes the cost an estimate.
+    /// Applies a reversal that is about to be posted.
     pub(crate) fn position_reversal(&mut self, balance: Slot, change: i64, undone: Option<UndoneEvent>) {
         let asset = self.books.balances().entries[balance].asset;
-        if !self.venue.positions.is_valued(asset) {
-            return;
-        }
-        let (whole, at) = (self.whole_unit(asset), self.next_sequence());
-        let (position, held) = self.position_mut(balance);
-        if let Some(undone) = undone.filter(|it| it.sequence == position.transferred_at) {
-            let before = -i128::from(change.signum()) * i128::from(undone.standing);
-            let [old, new] =
-                [before, before + i128::from(change)].map(|it| transfer(it, position.transfer_price, whole));
-            position.revise(held, old, Some(new).filter(|new| new.quantity != 0), undone.sequence, at);
-        } else {
-            self.transfer_position(balance, change.into());
-            self.position_mut(balance).0.average.is_estimate = true;
+        if self.venue.positions.is_valued(asset) {
+            self.change_position(balance, AssetStep::Reversal { change, undone, mark: self.venue.mark_of(asset) });
         }
     }
 
@@ -368,9 +269,7 @@ impl<P: VenueHooks> LedgerOf<P> {
             }
             self.store_reported_prices(market);
         }
-        self.change_positions(market, terms, |entry, side, position, held| {
-            position.apply(held, entry.deal(terms, side), at)
-        })
+        self.change_positions(market, terms, |entry, side| AssetStep::Trade(entry.deal(terms, side)))
     }
 
     /// Applies a cancellation or a correction that is about to be posted. Returns like [`Self::position_reported_trade`].
@@ -381,23 +280,26 @@ impl<P: VenueHooks> LedgerOf<P> {
         new: Option<&TradeTerms>,
     ) -> bool {
         self.revise_market_positions(old, new);
-        let (original, at) = (old.original, self.next_sequence());
+        let original = old.original;
         let reported = &mut self.venue.markets[market].reported;
         if let Some(index) = reported.iter().position(|report| report.original == original) {
             reported.splice(index..=index, new.map(|new| ReportedPrice { original, price: new.price }));
             self.store_reported_prices(market);
         }
         // Queries take the cost of the trades before feature level 4 from the history.
-        let opening = self.venue.positions.opening(self.venue.markets[market].base).copied();
-        if let Some(opening) = opening.filter(|_| Some(original) <= self.venue.positions.upgraded_at) {
+        if Some(original) <= self.venue.positions.upgraded_at {
             let bought = new.map_or(0, |new| new.quantity.0.cast_signed()) - old.terms.quantity.0.cast_signed();
-            return self.change_positions(market, &old.terms, |entry, side, position, held| {
-                let change = if side == Side::Buy { bought } else { -bought };
-                position.revise_opening_quantity(held, change, opening.price, entry.whole_base_unit(), at);
+            return self.change_positions(market, &old.terms, |_, side| {
+                AssetStep::OpeningQuantity(if side == Side::Buy { bought } else { -bought })
             });
         }
-        self.change_positions(market, &old.terms, |entry, side, position, held| {
-            position.revise(held, entry.deal(&old.terms, side), new.map(|new| entry.deal(new, side)), original, at);
+        self.change_positions(market, &old.terms, |entry, side| {
+            let revision = TradeRevision {
+                old: entry.deal(&old.terms, side),
+                new: new.map(|new| entry.deal(new, side)),
+                original,
+            };
+            AssetStep::Revision(Box::new(revision))
         })
     }
 
@@ -409,11 +311,12 @@ impl<P: VenueHooks> LedgerOf<P> {
         );
     }
 
+    /// Changes the positions of both sides of a trade. Returns `false` if the trade is not in its asset's currency.
     fn change_positions(
         &mut self,
         market: Slot,
         terms: &TradeTerms,
-        change: impl Fn(&MarketEntry, Side, &mut Position, i128),
+        step: impl Fn(&MarketEntry, Side) -> AssetStep,
     ) -> bool {
         let entry = &self.venue.markets[market];
         if self.venue.positions.opening(entry.base).is_none_or(|it| it.currency != entry.market.quote) {
@@ -422,48 +325,23 @@ impl<P: VenueHooks> LedgerOf<P> {
         for (side, account) in [(Side::Sell, terms.seller), (Side::Buy, terms.buyer)] {
             let owner = self.books.accounts().slot(account).expect("accounts are never removed");
             let balance = self.balance_slot(owner, self.venue.markets[market].base);
-            let (slot, held) = self.touch_position(balance);
-            change(&self.venue.markets[market], side, &mut self.venue.positions.entries[slot], held);
+            self.change_position(balance, step(&self.venue.markets[market], side));
         }
         true
     }
 
-    /// Returns a balance's position for a change, and the balance.
+    /// Lists a change of a balance's position, which must precede the posting.
     #[inline]
-    fn position_mut(&mut self, balance: Slot) -> (&mut Position, i128) {
-        let (slot, held) = self.touch_position(balance);
-        (&mut self.venue.positions.entries[slot], held)
-    }
-
-    #[inline]
-    fn touch_position(&mut self, balance: Slot) -> (Slot, i128) {
-        let Balance { account, asset, posted, .. } = self.books.balances().entries[balance].balance;
-        let Some(slot) = self.venue.positions.entries.slot((account, asset)) else {
-            return (self.add_position(balance), posted.0.into());
+    fn change_position(&mut self, balance: Slot, step: AssetStep) {
+        let entry = &self.books.balances().entries[balance];
+        let change = AssetChange {
+            before: Holding::from(&entry.balance),
+            opening: *self.venue.positions.opening(entry.asset).expect("the asset is valued"),
+            scale: self.books.assets()[entry.asset].scale,
+            at: self.next_sequence(),
+            step,
         };
-        self.touch(Table::Position, slot);
-        if self.undo.is_active() {
-            self.venue.undo_log.push((slot, Some(self.venue.positions.entries[slot])));
-        }
-        let entry = &self.books.balances().entries[balance];
-        let opening = self.venue.positions.opening(entry.asset).expect("the asset is valued");
-        if !opening.has_started(&self.venue.positions.entries[slot]) {
-            self.venue.positions.entries[slot] = opening.position(&entry.balance, self.whole_unit(entry.asset));
-        }
-        (slot, posted.0.into())
-    }
-
-    #[cold]
-    fn add_position(&mut self, balance: Slot) -> Slot {
-        let entry = &self.books.balances().entries[balance];
-        let opening = self.venue.positions.opening(entry.asset).expect("the asset is valued");
-        let position = opening.position(&entry.balance, self.whole_unit(entry.asset));
-        let slot = self.venue.positions.entries.push(position);
-        self.touch_new(Table::Position, slot);
-        if self.undo.is_active() {
-            self.venue.undo_log.push((slot, None));
-        }
-        slot
+        self.venue.position_changes.push_of_asset(change, self.undo.is_active());
     }
 
     fn whole_unit(&self, asset: Slot) -> u64 {
@@ -502,7 +380,7 @@ impl<P: VenueHooks> LedgerOf<P> {
             self.venue.positions.assets[asset as usize].markets.iter().map(|slot| &self.venue.markets[*slot].market);
         let in_currency = markets.filter(|other| other.quote == market.market.quote);
         let earlier = in_currency.filter_map(|other| earlier.get(&other.id)).copied().reduce(EarlierTrades::plus);
-        let stored = self.venue.positions.entries.find((balance.account, balance.asset)).copied();
+        let stored = self.venue.position_view().by_asset().find((balance.account, balance.asset)).copied();
         let stored =
             stored.filter(|position| self.venue.positions.opening(asset).is_some_and(|it| it.has_started(position)));
         if balance.posted.0 == 0 && stored.is_none() && earlier.is_none() {
@@ -512,7 +390,7 @@ impl<P: VenueHooks> LedgerOf<P> {
         // Until the asset has a price, its balance is valued at the account's own cost.
         let own = Opening::new(market.market.quote, earlier.average(whole), Sequence(0));
         let opening = self.venue.positions.opening(asset).copied().unwrap_or(own);
-        let position = stored.unwrap_or_else(|| opening.position(balance, whole));
+        let position = stored.unwrap_or_else(|| opening.position(balance.into(), whole));
         let position = earlier.carry_into(opening.revise(position, whole), opening.revised, whole);
         let (quantity, mark) = (i128::from(balance.posted.0), market.mark());
         let cost = value(quantity, position.average.price, whole);
@@ -532,16 +410,17 @@ impl<P: VenueHooks> LedgerOf<P> {
 
     /// Checks that every position belongs to a balance.
     pub(crate) fn check_positions(&self) -> Result<(), BrokenInvariant> {
-        for (slot, position) in (0..).zip(self.venue.positions.entries.iter()) {
+        let view = self.venue.position_view();
+        for (slot, position) in (0..).zip(view.by_asset().iter()) {
             let balance = self.books.balances().entries.find((position.account, position.asset));
             ensure!(balance.is_some(), Position, slot, "has no balance");
             let key = (position.account, position.asset);
-            ensure!(self.venue.positions.entries.slot(key) == Some(slot), Position, slot, "duplicate position");
+            ensure!(view.by_asset().slot(key) == Some(slot), Position, slot, "duplicate position");
         }
-        for (slot, position) in (0..).zip(self.venue.market_positions.entries.iter()) {
+        for (slot, position) in (0..).zip(view.by_market().iter()) {
             let balance = self.market(position.market).and_then(|market| self.balance(position.account, market.base));
             ensure!(balance.is_some(), MarketPosition, slot, "has no balance");
-            let indexed = self.venue.market_positions.entries.slot((position.account, position.market));
+            let indexed = view.by_market().slot((position.account, position.market));
             ensure!(indexed == Some(slot), MarketPosition, slot, "duplicate position");
         }
         Ok(())

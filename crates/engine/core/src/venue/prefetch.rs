@@ -123,15 +123,11 @@ impl<P: VenueHooks> LedgerOf<P> {
         if !self.books.is_large() {
             return;
         }
-        let positions = &self.venue.positions.entries;
-        let hashes = accounts.map(|account| {
-            let base = (account, market.base);
-            [balances.prefetch(base), balances.prefetch((account, market.quote)), positions.prefetch(base)]
-        });
-        for [base, quote, position] in hashes {
+        let hashes = accounts
+            .map(|account| [balances.prefetch((account, market.base)), balances.prefetch((account, market.quote))]);
+        for [base, quote] in hashes {
             balances.guess(base);
             balances.guess(quote);
-            positions.guess(position);
         }
     }
 }

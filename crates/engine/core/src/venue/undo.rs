@@ -1,9 +1,6 @@
 //! The venue's share in an undo: the positions of a chain that is rolled back, or of a movement that is reversed.
 
 use super::Venue;
-use super::hooks::VenueHooks;
-use crate::base::LedgerOf;
-use crate::state::Table;
 use crate::types::Sequence;
 
 /// An event that is undone in full or in part.
@@ -17,21 +14,10 @@ pub(crate) struct UndoneEvent {
 impl Venue {
     #[inline]
     pub(crate) fn clear_undo_log(&mut self) {
-        self.undo_log.clear();
+        self.position_changes.commit();
     }
-}
 
-impl<P: VenueHooks> LedgerOf<P> {
     pub(crate) fn roll_back_positions(&mut self) {
-        while let Some((slot, before)) = self.venue.undo_log.pop() {
-            self.touch(Table::Position, slot);
-            match before {
-                Some(position) => self.venue.positions.entries[slot] = position,
-                None => {
-                    assert_eq!(slot + 1, self.venue.positions.entries.len(), "only the newest position can be removed");
-                    self.venue.positions.entries.pop();
-                }
-            }
-        }
+        self.position_changes.roll_back();
     }
 }
