@@ -35,7 +35,7 @@ const SLOW_PERCENT: u64 = 3;
 /// The maximum delay of a slow request, in milliseconds.
 const SLOW_MS_MAX: u64 = 3_000;
 /// The threads that must never wait for the target. The simulation thread runs every node's asynchronous tasks.
-const CRITICAL_THREADS: [&str; 5] = ["apply", "log", "persister", "state", "simulation"];
+const CRITICAL_THREADS: [&str; 7] = ["prepare", "apply", "record", "log", "persister", "state", "simulation"];
 /// The time allowed for reading a node's list of volumes.
 const READ_TIMEOUT: Duration = Duration::from_millis(200);
 /// The cache size of the checks' own handle to the archive.

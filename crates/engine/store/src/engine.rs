@@ -1,11 +1,13 @@
 //! The persistent state machine: applies committed log entries to the ledger and persists the results.
 //!
-//! An [`Engine`] runs on the apply thread and owns the in-memory ledger. It passes changed pages, full index memtables
-//! and journal blocks to the [`Persister`], whose threads write them asynchronously, after the entries are in the log.
+//! An [`Engine`] runs on the apply thread and owns the in-memory ledger. An entry passes three stages (`pipeline`). The
+//! engine then passes changed pages, full index memtables and journal blocks to the [`Persister`], whose threads write
+//! them asynchronously, after the entries are in the log.
 //! Anything still unwritten when the process exits is replayed from the log. Every error is fatal: the node must stop,
 //! and recovers at the next startup.
 
 mod install;
+mod pipeline;
 mod state_writes;
 
 use std::collections::VecDeque;
@@ -15,21 +17,23 @@ use std::time::Duration;
 
 use bytes::Bytes;
 
+pub use self::pipeline::{Entry, Executed};
 use self::state_writes::HASH_STEP;
 use crate::archive::Archive;
 use crate::candles::RecentCandles;
-use crate::digests::{Digests, HashWork, Schedule};
+use crate::digests::{Digests, Schedule};
 use crate::effects_tap::AppliedEffects;
-use crate::history::StoredHistory;
 use crate::image::PAGE_BYTES_MAX;
-use crate::index::{FROZEN_TABLES_MAX, IndexReader, IndexWriter, Run};
-use crate::injected_bugs::local_clock_time;
-use crate::journal::{Journal, JournalReader};
+use crate::index::{FROZEN_TABLES_MAX, IndexReader, IndexWriter, Memtable, Run};
+use crate::journal::{JournalFlusher, JournalReader};
 pub use crate::options::EngineOptions;
 use crate::order_changes::RecentOrderChanges;
 use crate::outgoing::Outgoing;
 use crate::persister::{Job, Persister};
+pub use crate::prepare::{PreparedProposal, Preparer, is_pipelined};
 pub use crate::pruner::{HistorySource, Pruner};
+pub use crate::recorder::Done;
+use crate::recorder::{Outputs, Recorder};
 use crate::recovery::{DataDirs, RecoveredStore, recover};
 use crate::snapshot::{Snapshots, Unverified};
 use crate::state_writer::{self, LastWrite, State, StateWriter};
@@ -38,10 +42,7 @@ use crate::tracker::Tracker;
 use crate::worker_queue::WorkerQueue;
 use crate::{Position, StoreError};
 use counterfoil_core::access::PrincipalEntry;
-use counterfoil_core::command::Proposal;
-use counterfoil_core::event::Effects;
-use counterfoil_core::injected_bugs::{self, Bug};
-use counterfoil_core::types::{AccountId, AccountName, LogIndex, Sequence, Stamp, Timestamp};
+use counterfoil_core::types::{AccountId, AccountName, LogIndex, Sequence, Timestamp};
 use counterfoil_core::{Ledger, StateDigest};
 use counterfoil_machine::Instant;
 
@@ -50,7 +51,7 @@ use counterfoil_machine::Instant;
 pub enum Payload<'a> {
     /// The empty entry that a new leader appends first.
     Blank,
-    /// An encoded [`Proposal`].
+    /// An encoded [`Proposal`](counterfoil_core::command::Proposal).
     Commands(&'a [u8]),
     /// A membership configuration. The bytes are opaque to the store.
     Membership(&'a [u8]),
@@ -94,9 +95,6 @@ impl Readers {
     }
 }
 
-/// The number of returned `Effects` buffers retained for reuse.
-const EFFECTS_POOL_SIZE: usize = 64;
-
 /// The size of unwritten journal blocks, in bytes, at which the persister is woken.
 const WRITE_OUT_BYTES: usize = 4 << 20;
 
@@ -107,13 +105,17 @@ pub struct Engine {
     tracker: Tracker,
     position: Option<Position>,
     membership: Option<(Position, Bytes)>,
-    journal: Journal,
+    preparer: Preparer,
+    recorder: Recorder,
+    journal: JournalFlusher,
     index: IndexWriter,
     readers: Readers,
     pruner: Pruner,
     snapshots: Snapshots,
     digests: Digests,
     schedule: Schedule,
+    /// The number of changed records that the schedule has requested, and that are not hashed yet.
+    hashes_due: usize,
     /// The queue of the thread that writes the journal and the index.
     persister: Arc<WorkerQueue<Job>>,
     /// The queue of the thread that writes the state.
@@ -131,7 +133,6 @@ pub struct Engine {
     outgoing: Option<Outgoing>,
     /// Requested snapshots, each with the minimum log position that it must include.
     requested_snapshots: VecDeque<(Option<Position>, Arc<OnceLock<Unverified>>)>,
-    effects: VecDeque<Arc<Effects>>,
     failed: Option<StoreError>,
 }
 
@@ -146,16 +147,36 @@ impl Engine {
         let RecoveredStore { ledger, tracker, checkpoint, store, journal, index, files, snapshots, lock } =
             recover(&dirs, &options)?;
         let stall_timeout = options.persister_stall_timeout;
+        let readers = Readers {
+            archive: options.archive.clone(),
+            journal: journal.reader().with_archive(options.archive.clone(), options.journal_cache_bytes),
+            index: index.reader(),
+            candles: RecentCandles::new(ledger.sequence()),
+            order_changes: RecentOrderChanges::new(ledger.sequence()),
+            effects: AppliedEffects::default(),
+            timelines: Timelines::default(),
+        };
+        let (flusher, last_write) = (journal.flusher(), Arc::<LastWrite>::default());
+        let pruner = Pruner::new(&journal, index.reader(), &snapshots, &last_write);
+        let recorder = Recorder::new(Outputs {
+            journal,
+            histories: index.history_writer(),
+            candles: readers.candles.clone(),
+            order_changes: readers.order_changes.clone(),
+            tap: readers.effects.clone(),
+            positions: None,
+        });
         let persister = Persister {
+            recorder: recorder.clone(),
             link: Arc::new(WorkerQueue::new(dirs.index.clone(), stall_timeout)),
             index: files,
-            journal: journal.flusher(),
+            journal: flusher.clone(),
             state: StateWriter {
                 link: Arc::new(WorkerQueue::new(dirs.state.clone(), stall_timeout)),
-                last: Arc::default(),
+                last: last_write,
                 disk: options.disk.clone(),
                 directory: dirs.state.clone(),
-                journal: journal.flusher(),
+                journal: flusher.clone(),
                 snapshots: snapshots.clone(),
                 stored: store.is_some().then(|| State {
                     checkpoint: checkpoint.clone(),
@@ -172,26 +193,21 @@ impl Engine {
             persister.state.last.set_durable(checkpoint.horizons, Sequence(0));
         }
         let mut engine = Self {
-            readers: Readers {
-                archive: options.archive.clone(),
-                journal: journal.reader().with_archive(options.archive.clone(), options.journal_cache_bytes),
-                index: index.reader(),
-                candles: RecentCandles::new(ledger.sequence()),
-                order_changes: RecentOrderChanges::new(ledger.sequence()),
-                effects: AppliedEffects::default(),
-                timelines: Timelines::default(),
-            },
-            pruner: Pruner::new(&journal, index.reader(), &snapshots, &persister.state.last),
+            readers,
+            pruner,
             written_runs: Arc::downgrade(&index.runs()),
             ledger,
             tracker,
             position: checkpoint.position,
             membership: checkpoint.membership,
-            journal,
+            preparer: Preparer::new(index.reader()),
+            recorder,
+            journal: flusher,
             index,
             snapshots,
             digests: Digests::default(),
             schedule: Schedule::default(),
+            hashes_due: 0,
             persister: Arc::clone(&persister.link),
             writer: Arc::clone(&persister.state.link),
             last_write: Arc::clone(&persister.state.last),
@@ -201,7 +217,6 @@ impl Engine {
             replay_time: Duration::ZERO,
             outgoing: None,
             requested_snapshots: VecDeque::new(),
-            effects: VecDeque::with_capacity(EFFECTS_POOL_SIZE),
             failed: None,
         };
         engine.readers.follow(&engine.ledger);
@@ -223,48 +238,6 @@ impl Engine {
         Applied { position: self.position, membership: self.membership.clone(), sequence: self.ledger.sequence() }
     }
 
-    /// Applies the next committed entry. Blocks while the persister lags too far behind.
-    ///
-    /// # Errors
-    /// Returns an error if I/O or the persister fails, or if the entry is invalid. The node must stop; every later call
-    /// also fails.
-    pub fn apply(&mut self, position: Position, payload: Payload<'_>) -> Result<Arc<Effects>, StoreError> {
-        self.check()?;
-        let result = self.try_apply(position, payload);
-        self.latch_error(result)
-    }
-
-    fn try_apply(&mut self, position: Position, payload: Payload<'_>) -> Result<Arc<Effects>, StoreError> {
-        if let Some(last) = self.position
-            && (position.index.0 != last.index.0 + 1 || position.term < last.term)
-        {
-            return Err(StoreError::BadEntry { position, reason: format!("the last applied entry is {last}") });
-        }
-        let mut effects = self.take_effects();
-        let target = Arc::make_mut(&mut effects);
-        let mut new_changes = 0;
-        match payload {
-            Payload::Blank => {}
-            Payload::Commands(bytes) => {
-                let (started, earlier_changes) = (Instant::now(), self.ledger.change_count());
-                let time = self.apply_proposal(position, bytes, target)?;
-                self.replay_time += started.elapsed();
-                new_changes = self.ledger.change_count().saturating_sub(earlier_changes);
-                self.hash_changes(position.index, time);
-            }
-            Payload::Membership(bytes) => self.membership = Some((position, Bytes::copy_from_slice(bytes))),
-        }
-        assert_eq!(self.journal.last_sequence(), self.ledger.sequence(), "the journal must have every event");
-        self.position = Some(position);
-        self.dispatch_writes(HASH_STEP + 2 * new_changes)?;
-        if self.effects.len() >= EFFECTS_POOL_SIZE {
-            self.effects.pop_front();
-        }
-        self.readers.effects.offer(&effects);
-        self.effects.push_back(Arc::clone(&effects));
-        Ok(effects)
-    }
-
     /// Sets the ledger's time back ([`Ledger::rewind_time`]). Also applies a blank entry, so that the changed state has
     /// a new log position and cannot be confused with a state stored earlier. Only a restore may do this, before the
     /// directory has a log.
@@ -274,83 +247,28 @@ impl Engine {
         self.apply(Position { index: LogIndex(last.index.0 + 1), ..last }, Payload::Blank).map(drop)
     }
 
-    /// Returns an empty `Effects` buffer. Reuses the most recent pooled buffer that nothing else references, because
-    /// that buffer is the most likely to be in the CPU cache.
-    fn take_effects(&mut self) -> Arc<Effects> {
-        let unused = self.effects.iter_mut().rposition(|effects| Arc::get_mut(effects).is_some());
-        let mut taken = unused.and_then(|pool_index| self.effects.remove(pool_index)).unwrap_or_default();
-        Arc::make_mut(&mut taken).clear();
-        taken
+    /// Hashes about `records_max` of the changed records.
+    fn hash_some(&mut self, records_max: usize) {
+        self.settle();
+        self.tracker.follow_some(&mut self.ledger, records_max);
     }
 
-    /// Applies a proposal and returns its timestamp.
-    fn apply_proposal(
-        &mut self,
-        position: Position,
-        bytes: &[u8],
-        effects: &mut Effects,
-    ) -> Result<Timestamp, StoreError> {
-        let (proposal, fingerprints) = Proposal::from_bytes_fingerprinted(bytes)
-            .map_err(|error| StoreError::BadEntry { position, reason: error.to_string() })?;
-        StoreError::check_level(proposal.level)?;
-        let time = if injected_bugs::is_active(Bug::OwnClock) { local_clock_time() } else { proposal.time };
-        let stamp = Stamp { term: position.term, index: position.index, time };
-        let Some(application) = self.ledger.begin(stamp, &proposal, effects) else { return Ok(proposal.time) };
-        if proposal.archive.is_some() {
-            self.readers.follow(&self.ledger);
-            let (archived, horizons) = (self.ledger.volumes().last().map_or(0, |it| it.last.0), self.ledger.horizons());
-            let (index, records, keys) = (position.index.0, horizons.records.0, horizons.keys.0);
-            tracing::debug!(index, archived, records, keys, "applied an archive step");
-        }
-        // Write the records of expirations to the journal in batches: no client waits for these records, and they may
-        // not all fit in memory.
-        while self.ledger.end_due(&application, effects) {
-            self.journal.append_all(effects.records());
-            let full = self.index.index_guard().note(effects);
-            full.into_iter().for_each(|full| self.persister.push(Job::Table(full)));
-            self.readers.candles.note(effects);
-            self.readers.order_changes.note(effects);
-            effects.clear();
-            self.bound_backlog()?;
-        }
-        let mut history = StoredHistory { index: self.index.index_guard(), journal: &self.journal };
-        self.ledger.apply_commands(application, &proposal, &fingerprints, &mut history, effects);
-        let mut index_guard = history.index;
-        index_guard.check()?;
-        assert_eq!(effects.outcomes.len(), proposal.commands.len(), "every command must have one outcome");
-        assert!(effects.is_balanced(), "the postings of entry {position} must sum to zero");
-        // Append to the journal before releasing the index lock, so that a reader that finds a command in the index can
-        // also read the command's record.
-        self.journal.append_all(effects.records());
-        if let Some(full) = index_guard.note(effects) {
-            self.persister.push(Job::Table(full));
-        }
-        self.readers.candles.note(effects);
-        self.readers.order_changes.note(effects);
-        Ok(proposal.time)
+    /// Freezes the index's memtable if `freeze` selects it, and queues it for the persister. Returns whether it did.
+    fn freeze_index(&mut self, freeze: fn(&mut IndexWriter) -> Option<Arc<Memtable>>) -> bool {
+        self.settle();
+        freeze(&mut self.index).map(|table| self.persister.push(Job::Table(table))).is_some()
     }
 
-    fn hash_changes(&mut self, index: LogIndex, time: Timestamp) {
-        match self.schedule.hash_work_after(time, self.ledger.change_count()) {
-            HashWork::Digest => {
-                let digest = self.digest();
-                self.digests.note(index, digest);
-            }
-            HashWork::Some(record_count) => self.tracker.follow_some(&mut self.ledger, record_count),
-        }
-    }
-
-    /// Passes any due work to the writer threads and applies backpressure. Hashes at most `hash_max` records.
-    fn dispatch_writes(&mut self, hash_max: usize) -> Result<(), StoreError> {
+    /// Passes any due work to the state writer. Hashes at most `hash_max` records.
+    fn dispatch_writes(&mut self, hash_max: usize) {
         if self.pruner.take_state_write_request() {
             self.written_runs = Weak::new();
             let indexed = self.index.runs().last().map_or(Sequence(0), |run| run.name().last);
             if indexed < self.ledger.horizons().records && self.index.frozen_count() == 0 {
-                self.index.freeze().into_iter().for_each(|table| self.persister.push(Job::Table(table)));
+                self.freeze_index(IndexWriter::freeze);
             }
         }
         self.advance_state_write(hash_max);
-        self.bound_backlog()
     }
 
     /// Blocks while too much of the journal or the index is unwritten.
@@ -388,8 +306,9 @@ impl Engine {
     /// Same as [`Engine::apply`].
     pub fn idle(&mut self) -> Result<(), StoreError> {
         self.check()?;
-        self.tracker.follow_some(&mut self.ledger, HASH_STEP);
-        let result = self.dispatch_writes(HASH_STEP);
+        self.hash_some(HASH_STEP);
+        self.dispatch_writes(HASH_STEP);
+        let result = self.bound_backlog();
         self.latch_error(result)
     }
 
@@ -402,7 +321,7 @@ impl Engine {
         self.check()?;
         self.writer.begin_closing();
         self.finish_write()?;
-        let has_new_run = self.index.freeze_if_large().map(|table| self.persister.push(Job::Table(table))).is_some();
+        let has_new_run = self.freeze_index(IndexWriter::freeze_if_large);
         self.persister.wait_until(|| !has_new_run || self.index.frozen_count() == 0)?;
         if has_new_run || self.last_state_write.1 != self.position {
             self.begin_write(false);
@@ -414,7 +333,7 @@ impl Engine {
         self.persister.wait_until(|| self.persister.has_ended())
     }
 
-    /// Returns the live state.
+    /// Returns the live state. After [`Self::execute`], call [`Self::settle`] before reading its positions or its records.
     #[must_use]
     pub fn ledger(&self) -> &Ledger {
         &self.ledger
@@ -439,7 +358,7 @@ impl Engine {
     /// Returns the digest and the record count of the live state.
     #[must_use]
     pub fn sums(&mut self) -> (StateDigest, u64) {
-        self.tracker.follow(&mut self.ledger);
+        self.hash_some(usize::MAX);
         self.tracker.sums()
     }
 
@@ -453,6 +372,12 @@ impl Engine {
     #[must_use]
     pub fn digests(&self) -> Digests {
         self.digests.clone()
+    }
+
+    /// Returns a handle for preparing proposals.
+    #[must_use]
+    pub fn preparer(&self) -> Preparer {
+        self.preparer.clone()
     }
 
     /// Returns handles for reading history.

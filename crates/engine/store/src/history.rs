@@ -2,7 +2,7 @@
 
 use crate::StoreError;
 use crate::index::{Direction, HistoryKey, IndexGuard, IndexReader};
-use crate::journal::Journal;
+use crate::recorder::Recorder;
 use counterfoil_core::command::CommandKey;
 use counterfoil_core::event::ValueTopic;
 use counterfoil_core::history::Topic;
@@ -13,13 +13,13 @@ use counterfoil_core::{History, HistoryEntry, Record};
 const READ_AHEAD_EVENTS: usize = 256;
 
 /// The index and the journal, as the ledger's history. Both end at the last record before the current proposal's
-/// commands.
-pub struct StoredHistory<'a, 'j> {
+/// commands. Only the used commands are always up to date, so every other lookup first finishes the earlier recordings.
+pub struct StoredHistory<'a> {
     pub index: IndexGuard<'a>,
-    pub journal: &'j Journal,
+    pub recorder: &'a Recorder,
 }
 
-impl History for StoredHistory<'_, '_> {
+impl History for StoredHistory<'_> {
     fn find(&self, key: &CommandKey) -> Option<HistoryEntry> {
         self.index.find(key)
     }
@@ -33,6 +33,7 @@ impl History for StoredHistory<'_, '_> {
     }
 
     fn last_event(&self, topic: Topic, after: Sequence, until: Sequence) -> Option<Sequence> {
+        drop(self.recorder.catch_up());
         self.index.last_between(history_key(topic), after.plus(1), until)
     }
 
@@ -41,11 +42,13 @@ impl History for StoredHistory<'_, '_> {
             ValueTopic::Stock(plant, item, cause) => HistoryKey::Value(plant, item, ValueStage::Stock, cause),
             ValueTopic::WorkOrder(order) => HistoryKey::WorkOrder(order),
         };
+        drop(self.recorder.catch_up());
         self.index.first_from(key, after.plus(1), READ_AHEAD_EVENTS)
     }
 
     fn record(&self, event: Sequence) -> Option<Record> {
-        self.index.found(self.journal.reader().record_at(event))
+        let journal = self.recorder.catch_up().journal.reader();
+        self.index.found(journal.record_at(event))
     }
 }
 

@@ -9,6 +9,7 @@ use std::time::Duration;
 use crate::StoreError;
 use crate::index::{IndexFiles, Memtable};
 use crate::journal::JournalFlusher;
+use crate::recorder::Recorder;
 use crate::state_writer::StateWriter;
 use crate::worker_queue::{ExitGuard, Next, WorkerQueue};
 use counterfoil_machine::{self as machine, Instant};
@@ -37,13 +38,14 @@ pub(crate) enum Job {
     Blocks,
 }
 
-/// The state and main loop of the persister thread, which also spawns the state writer thread.
+/// The state and main loop of the persister thread, which also spawns the record thread and the state writer thread.
 #[derive(Debug)]
 pub struct Persister {
     pub(crate) link: Arc<WorkerQueue<Job>>,
     pub(crate) index: IndexFiles,
     pub(crate) journal: JournalFlusher,
     pub(crate) state: StateWriter,
+    pub(crate) recorder: Recorder,
 }
 
 impl Persister {
@@ -55,8 +57,12 @@ impl Persister {
         // This guard signals the thread's exit. It is declared first so that it is dropped after the files are closed:
         // the directory can then be reopened as soon as the exit is signalled.
         let _ending = ExitGuard(Arc::clone(&self.link));
-        let Self { link, mut index, journal, state } = self;
+        let Self { link, mut index, journal, state, recorder } = self;
         let (state_link, directory) = (Arc::clone(&state.link), state.directory.clone());
+        let _record_thread = recorder
+            .spawn()
+            .map_err(|error| StoreError::io("start the record thread for", &directory, error))
+            .inspect_err(|error| link.note_fault(error))?;
         let closing = CloseOnDrop(Arc::clone(&link));
         let write_state = move || {
             let _closing = closing;

@@ -422,7 +422,7 @@ fn fold(
         for record in records.iter().filter(|record| record.sequence <= upto) {
             fold_record(report, directory, record, &mut totals);
             if record.sequence <= indexed {
-                entries.note(std::iter::once(record.view()));
+                entries.note(record.view());
             }
         }
         totals.entries += entries.len() as u64;

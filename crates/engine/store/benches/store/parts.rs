@@ -148,7 +148,9 @@ impl Index {
                 index_guard.remember(key, HistoryEntry { fingerprint, sequence: record.sequence });
             }
         }
-        self.full.extend(index_guard.note(&applied.effects));
+        drop(index_guard);
+        self.writer.history_writer().note(applied.effects.records());
+        self.full.extend(self.writer.freeze_if_full());
     }
 
     /// Writes the full memtables and runs all due merges.

@@ -13,6 +13,7 @@ use crate::persister::Job;
 use crate::snapshot::{ReceivedSnapshot, staging};
 use counterfoil_core::event::Record;
 use counterfoil_core::injected_bugs::{self, Bug};
+use counterfoil_core::types::Sequence;
 
 impl Engine {
     /// Replaces the state with a received snapshot and adds the history that came with it. A crash at any point
@@ -31,6 +32,7 @@ impl Engine {
     }
 
     fn try_install(&mut self, mut received: ReceivedSnapshot) -> Result<(), StoreError> {
+        self.settle();
         // Any write in progress belongs to the old state, so finish it first.
         self.finish_write()?;
         // The new volume list only adds volumes to the end of the old list, so readers of the old state are not
@@ -40,7 +42,7 @@ impl Engine {
         let was_staged = staged.is_some();
         // The node keeps applying its own log during the transfer, so its journal may have reached the sender's base
         // meanwhile. The staged journal is then not needed.
-        match staged.filter(|(base, _)| self.journal.last_sequence() < base.last) {
+        match staged.filter(|(base, _)| self.journal_end() < base.last) {
             Some((base, runs)) => self.replace_history(&mut received, base, runs)?,
             None => self.extend_history(&received)?,
         }
@@ -66,11 +68,11 @@ impl Engine {
     /// startup uses the old state and truncates the journal to that state's sequence.
     fn extend_history(&mut self, received: &ReceivedSnapshot) -> Result<(), StoreError> {
         received.for_each_record(|record| self.append_received(&record))?;
-        let (have, need) = (self.journal.last_sequence(), received.checkpoint().sequence);
+        let (have, need) = (self.journal_end(), received.checkpoint().sequence);
         if have != need {
             return Err(StoreError::JournalShort { path: self.dirs.journal.clone(), have, need });
         }
-        self.journal.flusher().sync(need).map(drop)
+        self.journal.sync(need).map(drop)
     }
 
     /// Commits the staged journal and key runs, and switches to them.
@@ -82,10 +84,13 @@ impl Engine {
     ) -> Result<(), StoreError> {
         let (disk, pruner) = (self.options.disk.clone(), self.pruner.clone());
         let no_pruning = pruner.exclude();
-        self.journal.retire_tail()?;
+        let recorder = self.recorder.clone();
+        let mut outputs = recorder.catch_up();
+        outputs.journal.retire_tail()?;
         received.commit_staged()?;
         // Switch the journal first, so that a reader that finds a command in the index can also read its record.
-        self.journal.replace(received.checkpoint().sequence, || staging::move_journal(&disk, &self.dirs))?;
+        outputs.journal.replace(received.checkpoint().sequence, || staging::move_journal(&disk, &self.dirs))?;
+        drop(outputs);
         self.index.replace_runs(&disk, &self.dirs.index, runs, base.last)?;
         drop(no_pruning);
         tracing::info!(event = %base.last, "started a new journal at a base; earlier history is in the archive");
@@ -95,15 +100,19 @@ impl Engine {
         received.for_each_record(|record| self.index_received(&record))
     }
 
+    fn journal_end(&self) -> Sequence {
+        self.recorder.catch_up().journal.last_sequence()
+    }
+
     fn append_received(&mut self, record: &Record) -> Result<(), StoreError> {
-        let expected = self.journal.last_sequence().plus(1);
+        let expected = self.journal_end().plus(1);
         if record.sequence < expected {
             return Ok(());
         }
         if record.sequence > expected {
             return Err(StoreError::RecordOutOfOrder { expected, found: record.sequence });
         }
-        self.journal.append(record.view());
+        self.recorder.catch_up().journal.append(record.view());
         self.index_received(record)
     }
 

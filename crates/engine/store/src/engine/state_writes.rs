@@ -9,8 +9,8 @@ use crate::StoreError;
 use crate::checkpoint::Checkpoint;
 use crate::checkpoint_pace::Backlog;
 use crate::image::PAGE_BYTES_MAX;
+use crate::index::IndexWriter;
 use crate::outgoing::Outgoing;
-use crate::persister::Job;
 use crate::snapshot::{SnapshotJob, SnapshotMeta};
 use crate::state_writer::{self, State};
 use counterfoil_machine::Instant;
@@ -41,7 +41,7 @@ impl Engine {
             self.queue_next_part();
         } else if self.is_write_due() {
             if self.ledger.change_count() > hash_max {
-                self.tracker.follow_some(&mut self.ledger, hash_max);
+                self.hash_some(hash_max);
             } else {
                 self.begin_write(false);
             }
@@ -62,7 +62,7 @@ impl Engine {
     /// Starts writing the current state: the changed pages, or all pages. No other state write may be in progress.
     pub(crate) fn begin_write(&mut self, whole: bool) {
         assert!(self.outgoing.is_none(), "the previous state write must finish first");
-        self.tracker.follow(&mut self.ledger);
+        self.hash_some(usize::MAX);
         let too_many = self.tracker.changed_count() * PAGE_BYTES_MAX > self.options.dirty_bytes_max;
         let whole = self.tracker.shrink() || whole || too_many || self.last_write.is_bloated();
         let pages = if whole { self.tracker.take_all() } else { self.tracker.take_changed() };
@@ -75,7 +75,11 @@ impl Engine {
     }
 
     fn queue_next_part(&mut self) {
-        let Some(outgoing) = self.outgoing.as_mut().filter(|_| self.writer.waiting() < PARTS_MAX) else { return };
+        if self.writer.waiting() >= PARTS_MAX {
+            return;
+        }
+        self.settle();
+        let Some(outgoing) = &mut self.outgoing else { return };
         let part = outgoing.next(&mut self.ledger);
         let was_last = part.state.is_some();
         self.writer.push(state_writer::Job::Part(part));
@@ -93,7 +97,7 @@ impl Engine {
             self.writer.push(state_writer::Job::Copy(copy));
             // Also write the index memtable. After the log is purged up to the snapshot, a corrupt journal block can no
             // longer be regenerated from the log, so the block's command ids must already be in the index files.
-            self.index.freeze().into_iter().for_each(|table| self.persister.push(Job::Table(table)));
+            self.freeze_index(IndexWriter::freeze);
         }
     }
 
@@ -147,7 +151,7 @@ impl Engine {
     /// Same as [`SnapshotJob::run`].
     pub fn write_snapshot(&mut self) -> Result<SnapshotMeta, StoreError> {
         self.finish_write()?;
-        self.tracker.follow(&mut self.ledger);
+        self.hash_some(usize::MAX);
         let job = self.begin_snapshot();
         self.finish_write()?;
         job.run()

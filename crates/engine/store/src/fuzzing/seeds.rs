@@ -279,7 +279,7 @@ pub fn index_runs() -> Vec<Vec<u8>> {
     let mut table = Memtable::new(Sequence(0));
     for record in &short_workload().records {
         if record.view().last_sequence() <= RUN.last {
-            table.note(std::iter::once(record.view()));
+            table.note(record.view());
         }
     }
     let written = files.write_table(&table).map(|()| sim);

@@ -63,7 +63,8 @@ impl RunBuilder {
     /// # Errors
     /// Returns an error if I/O fails or no record was added.
     pub fn finish(mut self) -> Result<(Run, u64), StoreError> {
-        let (name, kinds) = (RunName::archived(self.first, self.table.last()), self.kinds | self.table.kinds());
+        let (name, kinds) =
+            (RunName::archived(self.first, self.table.last()), self.kinds | self.table.histories.kinds());
         if name.last < name.first {
             return Err(StoreError::Malformed { reason: format!("the volume at event {} is empty", name.first) });
         }
@@ -82,7 +83,7 @@ impl RunBuilder {
     fn spill(&mut self) -> Result<(), StoreError> {
         let run = self.write_table(RunName { first: self.table.first(), last: self.table.last(), level: 0 })?;
         push_run(&mut self.runs, run);
-        self.kinds |= self.table.kinds();
+        self.kinds |= self.table.histories.kinds();
         self.table = self.table.successor();
         Ok(())
     }

@@ -52,8 +52,8 @@ impl IndexFiles {
         let name = RunName { first: table.first(), last: table.last(), level: 0 };
         let mut writer = RunWriter::create(&self.disk, &self.directory, name)?;
         table.for_each_sorted(|entry| writer.push(entry))?;
-        let run = Arc::new(writer.finish()?.with_histories(HistoryFilter::of(table.history_keys())));
-        self.summaries().iter().flatten().for_each(|summary| summary.add(table.command_keys()));
+        let run = Arc::new(writer.finish()?.with_histories(HistoryFilter::of(table.histories.keys())));
+        self.summaries().iter().flatten().for_each(|summary| summary.add(table.commands.keys()));
         let (mut retired, mut parts) = (lock(&self.shared.retired), self.shared.write());
         if parts.frozen.first().is_some_and(|oldest| std::ptr::eq(oldest.as_ref(), table)) {
             let runs = parts.runs.iter().cloned().chain([run]).collect();

@@ -230,10 +230,17 @@ fn for_each_draw(record: RecordView<'_>, resolution: &LotResolution, note: impl 
 /// Calls `note` once for each running total that an event changes, and once for each work order that it names.
 #[cold]
 fn for_each_value(valued: &StockValued, mut note: impl FnMut(HistoryKey)) {
-    let totals: BTreeSet<_> = valued.changes.iter().map(|it| (it.plant, it.item, it.stage, it.cause)).collect();
-    totals.into_iter().for_each(|(plant, item, stage, cause)| note(HistoryKey::Value(plant, item, stage, cause)));
-    let orders: BTreeSet<_> = valued.changes.iter().filter_map(|it| it.work_order).collect();
-    orders.into_iter().for_each(|order| note(HistoryKey::ValueOf(order)));
+    let totals = distinct(valued.changes.iter().map(|it| (it.plant, it.item, it.stage, it.cause)));
+    totals.for_each(|(plant, item, stage, cause)| note(HistoryKey::Value(plant, item, stage, cause)));
+    distinct(valued.changes.iter().filter_map(|it| it.work_order)).for_each(|order| note(HistoryKey::ValueOf(order)));
+}
+
+/// Returns each value once, in ascending order.
+fn distinct<T: Ord>(values: impl Iterator<Item = T>) -> impl Iterator<Item = T> {
+    let mut values: Vec<T> = values.collect();
+    values.sort_unstable();
+    values.dedup();
+    values.into_iter()
 }
 
 /// Calls `note` for each history that a record belongs to because of its command's annotations.
@@ -247,13 +254,13 @@ fn for_each_annotation(record: RecordView<'_>, annotations: &Annotations, mut no
         Ordering::Equal => return,
         Ordering::Greater => HistoryKey::Postdated,
     };
-    let accounts: BTreeSet<_> = record.postings().iter().map(|posting| posting.account).collect();
-    accounts.into_iter().map(Some).chain([None]).for_each(|account| note(dated(account)));
+    let accounts = distinct(record.postings().iter().map(|posting| posting.account));
+    accounts.map(Some).chain([None]).for_each(|account| note(dated(account)));
 }
 
 /// Returns the distinct hashes of the values.
 fn values(metadata: &Metadata) -> impl Iterator<Item = TextDigest> {
-    metadata.entries().iter().map(|entry| entry.value.as_str().into()).collect::<BTreeSet<_>>().into_iter()
+    distinct(metadata.entries().iter().map(|entry| entry.value.as_str().into()))
 }
 
 #[cfg(test)]

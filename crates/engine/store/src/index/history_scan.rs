@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use super::history_table::HistoryTable;
 use super::key::{Entry, KeyBytes, sequence_of};
 use super::parts::{Parts, overlapping};
 use super::{Cursor, Direction, HistoryKey, Run};
@@ -47,9 +48,10 @@ impl HistoryScan {
     }
 
     /// Adds the events in the memtables.
-    pub fn add_memtables(&mut self, parts: &Parts) {
+    pub fn add_memtables(&mut self, parts: &Parts, active: &HistoryTable) {
         let (from, until) = (self.from, self.until);
-        let tables = parts.memtables().filter(|table| table.first() <= until && table.last() >= from);
+        let tables = parts.frozen.iter().map(|table| &table.histories).chain([active]);
+        let tables = tables.filter(|table| table.first() <= until && table.last() >= from);
         let Ok(()) = self.add_each(tables, |scan, table| {
             let events = table.history_backward(scan.key).skip_while(|event| *event > until);
             let (events, start) = (events.take_while(|event| *event >= from), scan.found.len());

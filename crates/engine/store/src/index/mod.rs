@@ -3,8 +3,8 @@
 //!
 //! The index is derived from the journal and can be rebuilt from it. It is a log-structured merge tree: new entries go
 //! to a [`memtable`], full memtables become immutable sorted files ([`run`]), and runs are merged as they accumulate
-//! ([`policy`]). One [`IndexWriter`] on the apply thread adds entries, one [`IndexFiles`] on the persister thread writes
-//! files, and any number of [`IndexReader`]s read.
+//! ([`policy`]). One [`IndexWriter`] on the apply thread adds used commands, one [`HistoryWriter`] on the record thread adds
+//! histories, one [`IndexFiles`] on the persister thread writes files, and any number of [`IndexReader`]s read.
 //!
 //! With an archive, the local index has three parts. Their boundaries are those of runs, so each lags its horizon:
 //!
@@ -19,6 +19,7 @@
 mod block_reader;
 mod bloom;
 mod builder;
+mod command_table;
 mod cursor;
 mod digests;
 mod files;
@@ -30,6 +31,7 @@ mod histories;
 mod history_filter;
 mod history_key;
 mod history_scan;
+mod history_table;
 mod key;
 mod key_runs;
 mod memtable;
@@ -39,6 +41,7 @@ mod open;
 mod parts;
 mod piece;
 mod policy;
+mod probe;
 mod reader;
 mod run;
 mod run_file;
@@ -66,9 +69,10 @@ pub use name::RunName;
 pub use open::{keep_pruned_keys, open_runs, salvage};
 #[cfg(any(test, feature = "testing"))]
 pub(crate) use piece::write_checksum as write_piece_checksum;
+pub use probe::UnusedKeys;
 pub use reader::IndexReader;
 pub use run::Run;
-pub use writer::{IndexGuard, IndexWriter};
+pub use writer::{HistoryWriter, IndexGuard, IndexWriter};
 
 /// The number of entries (about 10 MB) at which the memtable is frozen and written as a run. Larger memtables need
 /// fewer merges, but their lookups miss the CPU cache more often; see benches/README.md.

@@ -3,7 +3,9 @@
 use std::cell::LazyCell;
 use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
+use super::command_table::CommandTable;
 use super::filter_cache::FilterCache;
+use super::history_table::HistoryTable;
 use super::key::{HashedKey, HistoryKey, IdSpans};
 use super::run_file::OPEN_RUNS_MAX;
 use super::summary::Summary;
@@ -16,11 +18,18 @@ use counterfoil_core::archive::Horizons;
 use counterfoil_core::command::CommandKey;
 use counterfoil_core::types::Sequence;
 
-/// The shared state and settings. A thread that needs both locks takes `retired` first.
+/// The shared state and settings. A thread that needs several locks takes them in the order of the fields.
 #[derive(Debug)]
 pub struct Shared {
-    parts: RwLock<Parts>,
     pub retired: Mutex<RetiredRuns>,
+    parts: RwLock<Parts>,
+    /// Held while waiting for `commands`. A busy apply thread releases that lock for only microseconds between two
+    /// proposals, and would otherwise take it again before a waiting reader wakes.
+    turnstile: Mutex<()>,
+    /// The used commands of the active memtable. They can be ahead of its histories.
+    commands: RwLock<CommandTable>,
+    /// The histories of the active memtable. The journal has every event that they cover.
+    histories: RwLock<HistoryTable>,
     pub filters: Arc<FilterCache>,
     pub archive: Archive,
     pub run_bytes_max: u64,
@@ -36,10 +45,11 @@ pub struct RetiredRuns {
     pub incoming: Vec<RunName>,
 }
 
-/// The parts of the index, from new to old.
+/// The parts of the index that precede the active memtable, from new to old.
 #[derive(Debug)]
 pub struct Parts {
-    pub active: Memtable,
+    /// The first event of the active memtable.
+    active_from: Sequence,
     /// Frozen memtables, oldest first.
     pub frozen: Vec<Arc<Memtable>>,
     /// Runs, oldest first.
@@ -62,7 +72,7 @@ impl Shared {
     pub fn new(after: Sequence, options: &EngineOptions) -> Self {
         let filters = Arc::new(FilterCache::new(options.filter_cache_bytes));
         let parts = Parts {
-            active: Memtable::new(after),
+            active_from: after.plus(1),
             frozen: Vec::new(),
             runs: Arc::default(),
             summary: None,
@@ -75,6 +85,9 @@ impl Shared {
         Self {
             parts: RwLock::new(parts),
             retired: Mutex::default(),
+            turnstile: Mutex::default(),
+            commands: RwLock::new(CommandTable::new()),
+            histories: RwLock::new(HistoryTable::new(after)),
             filters,
             archive: options.archive.clone(),
             run_bytes_max: options.index_run_bytes_max,
@@ -89,6 +102,45 @@ impl Shared {
 
     pub fn write(&self) -> RwLockWriteGuard<'_, Parts> {
         self.parts.write().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub fn commands(&self) -> RwLockReadGuard<'_, CommandTable> {
+        let _turn = lock(&self.turnstile);
+        self.commands.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub fn commands_mut(&self) -> RwLockWriteGuard<'_, CommandTable> {
+        let _turn = lock(&self.turnstile);
+        self.commands.write().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub fn histories(&self) -> RwLockReadGuard<'_, HistoryTable> {
+        self.histories.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub fn histories_mut(&self) -> RwLockWriteGuard<'_, HistoryTable> {
+        self.histories.write().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Freezes the active memtable if it has at least this many entries. Its two halves must end at the same event.
+    pub fn freeze_at(&self, entries: usize) -> Option<Arc<Memtable>> {
+        let command_count = self.commands().len();
+        if command_count + self.histories().len() < entries {
+            return None;
+        }
+        let commands = self.commands().successor();
+        let next = Memtable { commands, histories: self.histories().successor() };
+        let mut parts = self.write();
+        let full = Arc::new(self.replace_active(&mut parts, next));
+        parts.frozen.push(Arc::clone(&full));
+        Some(full)
+    }
+
+    /// Replaces the active memtable, and returns the previous one.
+    pub fn replace_active(&self, parts: &mut Parts, next: Memtable) -> Memtable {
+        parts.active_from = next.first();
+        let commands = std::mem::replace(&mut *self.commands_mut(), next.commands);
+        Memtable { commands, histories: std::mem::replace(&mut *self.histories_mut(), next.histories) }
     }
 
     /// Replaces the consecutive runs `old` with `new`, and retires them. If they are no longer live, because all runs
@@ -119,25 +171,9 @@ impl Parts {
         self.runs = Arc::new(runs);
     }
 
-    /// Freezes the active memtable if it has at least this many entries.
-    pub fn freeze_at(&mut self, entries: usize) -> Option<Arc<Memtable>> {
-        if self.active.len() < entries {
-            return None;
-        }
-        let next = self.active.successor();
-        let full = Arc::new(std::mem::replace(&mut self.active, next));
-        self.frozen.push(Arc::clone(&full));
-        Some(full)
-    }
-
-    /// Returns the memtables, oldest first.
-    pub fn memtables(&self) -> impl DoubleEndedIterator<Item = &Memtable> {
-        self.frozen.iter().map(Arc::as_ref).chain([&self.active])
-    }
-
     /// Returns the first event from which all used commands are local.
     pub fn first(&self) -> Sequence {
-        let of_memtables = || self.frozen.first().map_or(self.active.first(), |table| table.first());
+        let of_memtables = || self.frozen.first().map_or(self.active_from, |table| table.first());
         self.runs.first().map_or_else(of_memtables, |run| run.name().first)
     }
 
@@ -146,11 +182,15 @@ impl Parts {
         if key.is_in_key_runs() { self.first() } else { self.first().max(self.key_runs_end.plus(1)) }
     }
 
-    /// Returns the newest use of a key at or before `until` in the memtables.
+    /// Returns the last event of the runs.
+    pub fn runs_end(&self) -> Option<Sequence> {
+        self.runs.last().map(|run| run.name().last)
+    }
+
+    /// Returns the newest use of a key at or before `until` in the frozen memtables.
     #[inline]
-    pub fn find_in_memory(&self, key: &CommandKey, until: Sequence) -> Option<HistoryEntry> {
-        let in_frozen = || self.frozen.iter().rev().find_map(|table| table.find(key, until));
-        self.active.find(key, until).or_else(in_frozen)
+    pub fn find_in_frozen(&self, key: &CommandKey, until: Sequence) -> Option<HistoryEntry> {
+        self.frozen.iter().rev().find_map(|table| table.commands.find(key, until))
     }
 
     #[inline]
@@ -158,31 +198,17 @@ impl Parts {
         self.runs_span(key) && self.summary.as_ref().is_none_or(|summary| summary.may_contain(key))
     }
 
+    /// Returns whether the key's id is within the range of the runs' ids.
     #[inline]
-    fn runs_span(&self, key: &CommandKey) -> bool {
+    pub fn runs_span(&self, key: &CommandKey) -> bool {
         self.ids_upto.last().is_some_and(|ids| ids.span(key))
     }
 
-    /// Prefetches what [`Self::find`] reads for a new key.
+    /// Returns the number of the oldest runs that cannot have the key. Ids that increase only roughly can be within the
+    /// range of the newest runs.
     #[inline]
-    pub fn prefetch(&self, key: &CommandKey) {
-        self.active.prefetch(key);
-        if let Some(summary) = self.summary.as_ref().filter(|_| self.runs_span(key)) {
-            summary.prefetch(key);
-            self.frozen.iter().for_each(|table| table.prefetch(key));
-        }
-    }
-
-    /// Returns the newest use of a key.
-    #[inline]
-    pub fn find(&self, key: &CommandKey) -> Result<Option<HistoryEntry>, StoreError> {
-        let until = Sequence(u64::MAX);
-        match self.find_in_memory(key, until) {
-            None if !self.runs_may_have(key) => Ok(None),
-            // Ids that increase only roughly can be within the range of the newest runs. Skip all the older runs.
-            None => find_in_runs(&self.runs[self.ids_upto.partition_point(|ids| !ids.span(key))..], key, until),
-            found => Ok(found),
-        }
+    pub fn runs_before(&self, key: &CommandKey) -> usize {
+        self.ids_upto.partition_point(|ids| !ids.span(key))
     }
 }
 

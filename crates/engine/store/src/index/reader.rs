@@ -55,7 +55,10 @@ impl IndexReader {
     /// Searches the local index. Also returns the first event that it covers.
     fn find_local(&self, key: &CommandKey, until: Sequence) -> Result<(Option<HistoryEntry>, Sequence), StoreError> {
         let parts = self.shared.read();
-        let (found, runs, first) = (parts.find_in_memory(key, until), Arc::clone(&parts.runs), parts.first());
+        // A command is hidden until it is recorded, so that a reader that finds it can also read its record.
+        let until = until.min(self.shared.histories().last());
+        let found = self.shared.commands().find(key, until).or_else(|| parts.find_in_frozen(key, until));
+        let (runs, first) = (Arc::clone(&parts.runs), parts.first());
         let is_decided = found.is_some() || !parts.runs_may_have(key);
         drop(parts);
         Ok((if is_decided { found } else { find_in_runs(&runs, key, until)? }, first))
@@ -95,7 +98,7 @@ impl IndexReader {
         let mut scan = HistoryScan::new(key, from, until, direction, limit);
         let mut newest = scan.clone();
         let parts = self.shared.read();
-        newest.add_memtables(&parts);
+        newest.add_memtables(&parts, &self.shared.histories());
         let (runs, first) = (Arc::clone(&parts.runs), parts.first_of(key));
         drop(parts);
         if direction == Direction::Forward {

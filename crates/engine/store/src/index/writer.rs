@@ -1,21 +1,22 @@
 //! The apply thread's access to the index. It reads only local runs, never the archive.
 
-use std::cell::OnceCell;
+use std::cell::{Cell, OnceCell};
 use std::path::Path;
-use std::sync::{Arc, RwLockWriteGuard};
+use std::sync::{Arc, RwLockReadGuard, RwLockWriteGuard};
 
+use super::command_table::CommandTable;
 use super::history_scan::HistoryScan;
 use super::open::push_run;
-use super::parts::{Parts, Shared};
-use super::{Direction, HistoryKey, IndexReader, Memtable, Run, Runs, lock};
+use super::parts::{Parts, Shared, find_in_runs};
+use super::{Direction, HistoryKey, IndexReader, Memtable, Run, Runs, UnusedKeys, lock};
 use crate::options::EngineOptions;
 use crate::{Disk, StoreError};
 use counterfoil_core::command::CommandKey;
-use counterfoil_core::event::{Effects, RecordView};
+use counterfoil_core::event::RecordView;
 use counterfoil_core::types::Sequence;
 use counterfoil_core::{History, HistoryEntry};
 
-/// Adds entries to the index, on the apply thread.
+/// Adds used commands to the index and freezes its memtables, on the apply thread.
 #[derive(Debug)]
 pub struct IndexWriter {
     pub(super) shared: Arc<Shared>,
@@ -67,7 +68,7 @@ impl IndexWriter {
         parts.frozen.clear();
         parts.summary = None;
         parts.next_summary = None;
-        parts.active = Memtable::new(moved.last().map_or(after, |run| run.name().last));
+        self.shared.replace_active(&mut parts, Memtable::new(moved.last().map_or(after, |run| run.name().last)));
         parts.set_runs(moved.into_iter().map(Arc::new).collect());
         Ok(())
     }
@@ -78,10 +79,16 @@ impl IndexWriter {
         IndexReader { shared: Arc::clone(&self.shared) }
     }
 
+    /// Returns the handle that adds the histories.
+    #[must_use]
+    pub fn history_writer(&self) -> HistoryWriter {
+        HistoryWriter { shared: Arc::clone(&self.shared) }
+    }
+
     /// Returns the last indexed event.
     #[must_use]
     pub fn last(&self) -> Sequence {
-        self.shared.read().active.last()
+        self.shared.histories().last()
     }
 
     /// Returns the live runs.
@@ -96,41 +103,88 @@ impl IndexWriter {
         self.shared.read().frozen.len()
     }
 
-    /// Locks the index for applying one proposal. The ledger uses the guard to look up and record commands. The caller
-    /// must then pass the proposal's effects to [`IndexGuard::note`]. Readers block until the guard is dropped.
+    /// Locks the used commands for applying one proposal. The ledger uses the guard to look up and add commands. The
+    /// caller must then pass the proposal's records to [`HistoryWriter::note`]. Readers of used commands block until the
+    /// guard is dropped.
     pub fn index_guard(&mut self) -> IndexGuard<'_> {
-        IndexGuard { parts: self.shared.write(), table_entries: self.shared.table_entries, fault: OnceCell::new() }
+        let parts = self.shared.read();
+        let commands = self.shared.commands_mut();
+        IndexGuard { shared: &self.shared, parts, commands, unused: Cell::default(), fault: OnceCell::new() }
     }
 
     /// Adds the entries for one record. If this fills the memtable, returns the memtable for
     /// [`IndexFiles::write_table`](super::IndexFiles::write_table).
     pub fn note_record(&mut self, record: RecordView<'_>) -> Option<Arc<Memtable>> {
-        let mut parts = self.shared.write();
-        parts.active.note(std::iter::once(record));
-        parts.freeze_at(self.shared.table_entries)
+        self.shared.commands_mut().note(record);
+        self.shared.histories_mut().note(record);
+        self.freeze_if_full()
+    }
+
+    /// Returns whether the memtable is full, given the number of its history entries.
+    #[must_use]
+    pub fn is_full(&self, history_entries: usize) -> bool {
+        self.shared.commands().len() + history_entries >= self.shared.table_entries
     }
 
     /// Freezes the memtable unless it is empty, and returns it for
-    /// [`IndexFiles::write_table`](super::IndexFiles::write_table).
+    /// [`IndexFiles::write_table`](super::IndexFiles::write_table). The histories of all its commands must have been added.
     pub fn freeze(&mut self) -> Option<Arc<Memtable>> {
-        self.shared.write().freeze_at(1)
+        self.shared.freeze_at(1)
+    }
+
+    /// Like [`Self::freeze`], if the memtable is full.
+    pub fn freeze_if_full(&mut self) -> Option<Arc<Memtable>> {
+        self.shared.freeze_at(self.shared.table_entries)
     }
 
     /// Like [`Self::freeze`], if a restart would read much of the journal to rebuild the memtable.
     pub fn freeze_if_large(&mut self) -> Option<Arc<Memtable>> {
-        self.shared.write().freeze_at(self.shared.table_entries.max(super::MEMTABLE_ENTRIES) / 16)
+        self.shared.freeze_at(self.shared.table_entries.max(super::MEMTABLE_ENTRIES) / 16)
+    }
+}
+
+/// Adds the histories of applied records to the index.
+#[derive(Debug)]
+pub struct HistoryWriter {
+    shared: Arc<Shared>,
+}
+
+impl HistoryWriter {
+    /// Adds the next records, which must already be in the journal. Readers then find their commands too. Returns the
+    /// number of history entries in the memtable.
+    pub fn note<'a>(&mut self, records: impl Iterator<Item = RecordView<'a>>) -> usize {
+        let mut histories = self.shared.histories_mut();
+        records.for_each(|record| histories.note(record));
+        histories.len()
     }
 }
 
 /// The locked index, as the ledger uses it while applying one proposal.
 #[derive(Debug)]
 pub struct IndexGuard<'a> {
-    parts: RwLockWriteGuard<'a, Parts>,
-    table_entries: usize,
+    shared: &'a Shared,
+    parts: RwLockReadGuard<'a, Parts>,
+    commands: RwLockWriteGuard<'a, CommandTable>,
+    /// Keys that no run has, in the order in which the ledger is expected to look them up.
+    unused: Cell<&'a [CommandKey]>,
     fault: OnceCell<StoreError>,
 }
 
-impl IndexGuard<'_> {
+impl<'a> IndexGuard<'a> {
+    /// Skips the runs when these keys are looked up, unless a memtable has become a run since they were probed.
+    pub fn skip_runs_for(&mut self, unused: &'a UnusedKeys) {
+        if unused.runs_end == self.parts.runs_end() {
+            self.unused.set(&unused.keys);
+        }
+    }
+
+    /// Returns whether this is the next of the probed keys, and moves on if so.
+    #[inline]
+    fn take_unused(&self, key: &CommandKey) -> bool {
+        let rest = self.unused.get().split_first().filter(|(next, _)| *next == key);
+        rest.inspect(|(_, rest)| self.unused.set(rest)).is_some()
+    }
+
     /// Checks that no lookup failed. After a failure the proposal's results are invalid, and the node must stop.
     ///
     /// # Errors
@@ -151,7 +205,7 @@ impl IndexGuard<'_> {
     /// lookup fails if its result depends on entries that are not local.
     pub(crate) fn last_between(&self, key: HistoryKey, from: Sequence, until: Sequence) -> Option<Sequence> {
         let (mut scan, first) = (HistoryScan::new(key, from, until, Direction::Backward, 1), self.parts.first_of(key));
-        scan.add_memtables(&self.parts);
+        scan.add_memtables(&self.parts, &self.shared.histories());
         self.found(scan.add_runs(&self.parts.runs, first).and_then(|()| {
             if scan.is_complete() || scan.from >= first {
                 return Ok(scan.found.pop());
@@ -166,15 +220,8 @@ impl IndexGuard<'_> {
         let mut scan = HistoryScan::new(key, from, Sequence(u64::MAX), Direction::Forward, limit);
         let read =
             if scan.from < first { Err(not_local(key, from, first)) } else { scan.add_runs(&self.parts.runs, first) };
-        scan.add_memtables(&self.parts);
+        scan.add_memtables(&self.parts, &self.shared.histories());
         self.found(read.map(|()| Some(scan.found))).unwrap_or_default()
-    }
-
-    /// Adds the history entries for the proposal's effects; `remember` has already added its commands. If this fills
-    /// the memtable, returns the memtable for [`IndexFiles::write_table`](super::IndexFiles::write_table).
-    pub fn note(mut self, effects: &Effects) -> Option<Arc<Memtable>> {
-        self.parts.active.note_histories(effects.records());
-        self.parts.freeze_at(self.table_entries)
     }
 }
 
@@ -185,14 +232,26 @@ fn not_local(key: HistoryKey, from: Sequence, first: Sequence) -> StoreError {
 
 impl History for IndexGuard<'_> {
     fn find(&self, key: &CommandKey) -> Option<HistoryEntry> {
-        self.found(self.parts.find(key))
+        let (parts, until) = (&self.parts, Sequence(u64::MAX));
+        let is_unused_in_runs = self.take_unused(key);
+        match self.commands.find(key, until).or_else(|| parts.find_in_frozen(key, until)) {
+            None if is_unused_in_runs || !parts.runs_may_have(key) => None,
+            None => self.found(find_in_runs(&parts.runs[parts.runs_before(key)..], key, until)),
+            found => found,
+        }
     }
 
     fn prefetch(&self, key: &CommandKey) {
-        self.parts.prefetch(key);
+        self.commands.prefetch(key);
+        if let Some(summary) = self.parts.summary.as_ref().filter(|_| self.parts.runs_span(key)) {
+            if self.unused.get().is_empty() {
+                summary.prefetch(key);
+            }
+            self.parts.frozen.iter().for_each(|table| table.commands.prefetch(key));
+        }
     }
 
     fn remember(&mut self, key: CommandKey, used: HistoryEntry) {
-        self.parts.active.note_command(key, used);
+        self.commands.note_command(key, used);
     }
 }

@@ -6,6 +6,7 @@ mod expiry;
 mod faults;
 mod journal_replay;
 mod kill;
+mod pipeline;
 mod power;
 mod pruning;
 mod restart;
@@ -19,14 +20,14 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
-use crate::StoreError;
-use crate::engine::{Engine, EngineOptions};
+use crate::engine::{Done, Engine, EngineOptions, Entry, Payload};
 use crate::identity::ClusterId;
 use crate::index::{Direction, HistoryKey};
 use crate::journal::BlockDigest;
 use crate::persister::Persister;
 use crate::snapshot::ReceivedSnapshot;
 use crate::testing::workload::Workload;
+use crate::{Position, StoreError};
 use counterfoil_core::StateDigest;
 use counterfoil_core::types::Sequence;
 
@@ -61,6 +62,22 @@ pub(crate) fn wait_for_databases(state: &Path) {
         });
         assert!(free, "{} was never closed", path.display());
     }
+}
+
+/// Applies an entry as a node does: a large proposal is left to the record thread.
+fn apply_in_stages(
+    engine: &mut Engine,
+    position: Position,
+    payload: Payload<'_>,
+    done: Done,
+) -> Result<(), StoreError> {
+    let entry = match payload {
+        Payload::Blank => Entry::Blank,
+        Payload::Membership(bytes) => Entry::Membership(bytes),
+        Payload::Commands(bytes) => Entry::Commands(Box::new(engine.preparer().prepare(position, bytes)?)),
+    };
+    let executed = engine.execute(position, entry)?;
+    engine.record(executed, done)
 }
 
 /// An engine with its persister thread.

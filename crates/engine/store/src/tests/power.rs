@@ -31,7 +31,7 @@ fn live(dir: &Path, disk: &Disk, from_snapshot: &mut u64, random: &mut Rng) -> R
         }
         let index = engine.applied().position.map_or(0, |position| position.index.0 + 1);
         let entry = WORKLOAD.entry(index);
-        result = engine.apply(entry.position, entry.payload()).map(drop);
+        result = apply_in_stages(&mut engine, entry.position, entry.payload(), Box::new(drop));
         if result.is_ok() && index % snapshot_every == 0 {
             result = engine.write_snapshot().map(|meta| *from_snapshot = meta.position.index.0);
         }

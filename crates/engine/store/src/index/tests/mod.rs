@@ -10,7 +10,6 @@ use crate::Disk;
 use crate::options::EngineOptions;
 use counterfoil_core::command::CommandKey;
 use counterfoil_core::command::{Scope, Transfer, TransferMode};
-use counterfoil_core::event::Effects;
 use counterfoil_core::event::{Event, EventBody, Origin, Posting, Record, Transferred};
 use counterfoil_core::types::Sequence;
 use counterfoil_core::types::{AccountId, Amount, AssetId, CommandId, LogIndex, PrincipalId, Stamp, Term, Timestamp};
@@ -254,8 +253,10 @@ fn a_command_is_found_within_its_own_proposal() {
     index_guard.remember(key(1), used);
     assert_eq!(index_guard.find(&key(1)), Some(used));
     index_guard.check().expect("no error");
-    assert!(index_guard.note(&Effects::default()).is_none());
-    assert_eq!(writer.reader().find(&key(1)).expect("readable"), Some(used), "still found after the proposal");
+    drop(index_guard);
+    assert!(writer.freeze_if_full().is_none());
+    assert_eq!(writer.index_guard().find(&key(1)), Some(used), "still found after the proposal");
+    assert_eq!(writer.reader().find(&key(1)).expect("readable"), None, "readers wait for the record");
 }
 
 #[test]
