@@ -160,6 +160,7 @@ impl Replica {
         on_start::cover(&log, &apply).await?;
         let raft = Raft::new(peers.me(), config, peers.clone(), log_store, machine).await;
         let raft = raft.map_err(|error| apply.faults().get().unwrap_or_else(|| stopped(&error)))?;
+        apply.applied().await.map_err(|error| apply.faults().get().unwrap_or_else(|| stopped(&error)))?;
         peers.roster().set_members(status::metrics(&raft).membership_config.membership());
         let receiver = Receiver::new(apply.clone(), Arc::new(peers.config().clone()));
         let settled = apply.published().borrow().sequence > Sequence(0);
@@ -388,7 +389,7 @@ impl Replica {
     /// Returns this node's current view of the cluster.
     #[must_use]
     pub fn status(&self) -> Status {
-        let sequence = self.shared.apply.published().borrow().sequence;
+        let applied = *self.shared.apply.published().borrow();
         let measured = ReplicaMetrics {
             log_syncs: self.shared.log.sync_times(),
             apply_max: self.shared.apply.longest_step(),
@@ -397,7 +398,7 @@ impl Replica {
         };
         let own = self.shared.repair.status();
         let under_repair = self.shared.peers.roster().all_under_repair();
-        status::status(&self.shared.raft, sequence, measured, own, &under_repair, self.shared.presence.absent())
+        status::status(&self.shared.raft, applied, measured, own, &under_repair, self.shared.presence.absent())
     }
 
     /// Returns whether this node can serve clients: it is, or follows, a leader with a quorum. The result stays `true`

@@ -12,7 +12,7 @@ use crate::health::metrics::{ReplicaMetrics, Sample};
 use crate::membership::absence::MissingNode;
 use crate::raft::state_machine::Raft;
 use crate::repair::log_repair::RepairStatus;
-use crate::types::{LogId, Node, NodeId, TypeConfig};
+use crate::types::{AppliedPosition, LogId, Node, NodeId, TypeConfig};
 use counterfoil_core::types::{LogIndex, Sequence, Term};
 
 /// A node's Raft role.
@@ -123,7 +123,7 @@ pub(crate) fn leadership(raft: &Raft, quorum_loss: Duration) -> Leadership {
 /// Builds the full status.
 pub(crate) fn status(
     raft: &Raft,
-    sequence: Sequence,
+    applied: AppliedPosition,
     measured: ReplicaMetrics,
     repair: RepairStatus,
     under_repair: &BTreeSet<NodeId>,
@@ -155,10 +155,10 @@ pub(crate) fn status(
         leader: leader(raft).filter(|_| measured.leaderless_now.is_none()),
         last: metrics.last_log_index.map(LogIndex),
         committed: index(metrics.local_committed),
-        applied: index(metrics.last_applied),
+        applied: index(metrics.last_applied).map(|queued| queued.min(applied.index)),
         snapshot: index(metrics.snapshot),
         purged: index(metrics.purged),
-        sequence,
+        sequence: applied.sequence,
         members: metrics.membership_config.nodes().map(|(id, node)| (*id, member(id, node))).collect(),
         measured,
         repair,

@@ -1,14 +1,17 @@
 //! Implements openraft's state machine and snapshots on the apply thread.
+//!
+//! openraft counts an entry as applied once it is queued. Its other calls queue behind the entries, so they see no difference.
+//! Everything else must use the published position instead of openraft's `last_applied`.
 
 use std::io;
 
 use futures::{Stream, StreamExt};
+use openraft::OptionalSend;
 use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine, Snapshot};
-use openraft::{EntryPayload, OptionalSend};
 use tokio::sync::OwnedMutexGuard;
 
 use crate::apply::ApplyHandle;
-use crate::config::{ENTRIES_BYTES_MAX, SNAPSHOT_PART_BYTES_MAX};
+use crate::config::SNAPSHOT_PART_BYTES_MAX;
 use crate::raft::codec;
 use crate::raft::invariants::Invariants;
 use crate::raft::log_store::fail;
@@ -21,9 +24,6 @@ use counterfoil_store::engine::Pruner;
 use counterfoil_store::journal::JournalReader;
 use counterfoil_store::snapshot::{self as files, Incoming, ReceivedSnapshot, SnapshotJob, Snapshots};
 use counterfoil_store::{Position, StoreError};
-
-/// Maximum number of entries passed to the apply thread in one job.
-const ENTRIES_PER_JOB: usize = 64;
 
 /// A snapshot's content.
 #[derive(Debug)]
@@ -199,21 +199,12 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
     where
         Strm: Stream<Item = io::Result<EntryResponder<TypeConfig>>> + Unpin + OptionalSend,
     {
-        let mut job = Vec::new();
-        let mut bytes = 0;
         while let Some(entry) = entries.next().await {
             let entry = entry?;
             self.invariants.apply(codec::position(entry.0.log_id));
-            if let EntryPayload::Normal(proposal) = &entry.0.payload {
-                bytes += proposal.proposal().len();
-            }
-            job.push(entry);
-            if job.len() >= ENTRIES_PER_JOB || bytes >= ENTRIES_BYTES_MAX {
-                bytes = 0;
-                self.apply.apply(std::mem::take(&mut job)).await?;
-            }
+            self.apply.apply(entry).await?;
         }
-        if job.is_empty() { Ok(()) } else { self.apply.apply(job).await }
+        Ok(())
     }
 
     async fn try_create_snapshot_builder(&mut self, force: bool) -> Option<SnapshotBuilder> {
