@@ -19,7 +19,7 @@ pub fn run(source: &ConfigSource) -> Result<(), CliError> {
     let config = source.load()?;
     let service = Service {
         telemetry: &config.telemetry,
-        threads: Some(config.node.runtime_threads),
+        threads: Some(config.runtime_threads()),
         secret_files: secret_files(&config),
         exit_timeout: LEAVE_AFTER,
     };

@@ -11,6 +11,7 @@ mod console;
 mod host;
 mod secrets;
 mod server;
+mod sizing;
 mod targets;
 mod telemetry;
 mod tls;
@@ -79,7 +80,7 @@ pub struct NodeConfig {
     pub client_listen: SocketAddr,
     /// The listen address for the other nodes.
     pub raft_listen: SocketAddr,
-    /// Number of async runtime threads that serve clients. Raft runs on a separate thread.
+    /// Number of async runtime threads that serve clients, or zero to derive it from the cores.
     pub runtime_threads: usize,
 }
 
@@ -162,7 +163,7 @@ pub struct StoreConfig {
     pub sync_slow_ms: u64,
     /// A node stops if a write or fsync of the log stalls for this long, in milliseconds.
     pub sync_hung_ms: u64,
-    /// The maximum memory for the Bloom filters of used command ids, in MiB.
+    /// The maximum memory for the Bloom filters of used command ids, in MiB, or zero to derive it from the memory.
     pub filter_cache_mib: u64,
     /// The maximum size of an index file that a merge writes, in MiB.
     pub index_run_mib: u64,
@@ -186,7 +187,7 @@ impl Default for NodeConfig {
             data_dir: PathBuf::from("counterfoil-data"),
             client_listen: SocketAddr::from(([127, 0, 0, 1], 7400)),
             raft_listen: SocketAddr::from(([127, 0, 0, 1], 7500)),
-            runtime_threads: 2,
+            runtime_threads: 0,
         }
     }
 }
@@ -271,7 +272,7 @@ impl Default for StoreConfig {
             state_sync_ms: 10_000,
             sync_slow_ms: 1_000,
             sync_hung_ms: 15_000,
-            filter_cache_mib: 256,
+            filter_cache_mib: 0,
             index_run_mib: 1_024,
         }
     }
@@ -481,7 +482,7 @@ impl Config {
         let Self { node, raft, store, server, telemetry, .. } = self;
         [
             ("node.id", node.id, 1..=u64::MAX),
-            ("node.runtime_threads", node.runtime_threads as u64, 1..=1_024),
+            ("node.runtime_threads", node.runtime_threads as u64, 0..=1_024),
             ("raft.heartbeat_ms", raft.heartbeat_ms, 1..=60_000),
             ("raft.election_min_ms", raft.election_min_ms, 1..=600_000),
             ("raft.election_max_ms", raft.election_max_ms, 1..=600_000),
@@ -494,7 +495,7 @@ impl Config {
             ("store.state_sync_ms", store.state_sync_ms, 10..=600_000),
             ("store.sync_slow_ms", store.sync_slow_ms, 10..=600_000),
             ("store.sync_hung_ms", store.sync_hung_ms, store.sync_slow_ms..=3_600_000),
-            ("store.filter_cache_mib", store.filter_cache_mib, 1..=1_000_000),
+            ("store.filter_cache_mib", store.filter_cache_mib, 0..=1_000_000),
             ("store.index_run_mib", store.index_run_mib, 1..=1_000_000),
             ("server.message_mib", server.message_mib as u64, 1..=64),
             ("server.request_timeout_ms", server.request_timeout_ms, 100..=3_600_000),

@@ -255,7 +255,7 @@ impl Opening<'_> {
             index_table_entries: node.staggered(defaults.index_table_entries as u64) as usize,
             replay_corrupt_journal: self.corrupt_history,
             archive: self.archive.clone(),
-            filter_cache_bytes: (self.config.store.filter_cache_mib << 20) as usize,
+            filter_cache_bytes: (self.config.filter_cache_mib() << 20) as usize,
             index_run_bytes_max: self.config.store.index_run_mib << 20,
             ..defaults
         };
