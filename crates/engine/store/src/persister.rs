@@ -59,7 +59,7 @@ impl Persister {
         let _ending = ExitGuard(Arc::clone(&self.link));
         let Self { link, mut index, journal, state, recorder } = self;
         let (state_link, directory) = (Arc::clone(&state.link), state.directory.clone());
-        let _record_thread = recorder
+        let record_thread = recorder
             .spawn()
             .map_err(|error| StoreError::io("start the record thread for", &directory, error))
             .inspect_err(|error| link.note_fault(error))?;
@@ -72,6 +72,7 @@ impl Persister {
             .map_err(|error| StoreError::io("start the writer thread for", &directory, error))
             .inspect_err(|error| link.note_fault(error))?;
         let result = work(&link, &mut index, &journal, true).inspect_err(|error| link.note_fault(error));
+        record_thread.join();
         // Wait for the state writer thread, so that a caller waiting for this thread can reopen the directory. Record
         // the state writer's error, so that the engine reports the actual failure and its file name, and not only that
         // this thread has exited.

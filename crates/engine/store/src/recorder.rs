@@ -92,7 +92,7 @@ pub(crate) struct Recorder {
     queue: Arc<Queue>,
 }
 
-/// The record thread. Dropping it stops the thread, and waits until that has released the journal.
+/// The record thread. Dropping it stops the thread, once that has finished the queued recordings.
 #[derive(Debug)]
 pub(crate) struct RecordThread(Arc<Queue>);
 
@@ -198,13 +198,22 @@ impl Drop for EndOnDrop {
     }
 }
 
+impl RecordThread {
+    /// Stops the thread, and waits until it has released the journal.
+    pub fn join(self) {
+        let queue = Arc::clone(&self.0);
+        drop(self);
+        let mut state = lock(&queue.state);
+        while !state.has_ended {
+            state = queue.changed.wait(&queue.state, state);
+        }
+    }
+}
+
+/// It does not wait, because the simulation ends a thread by unwinding it, and no other thread runs meanwhile.
 impl Drop for RecordThread {
     fn drop(&mut self) {
-        let mut state = lock(&self.0.state);
-        state.is_closed = true;
+        lock(&self.0.state).is_closed = true;
         self.0.changed.notify();
-        while !state.has_ended {
-            state = self.0.changed.wait(&self.0.state, state);
-        }
     }
 }
