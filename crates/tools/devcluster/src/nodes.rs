@@ -205,7 +205,7 @@ impl Layout {
         for id in 1..=self.nodes {
             let (path, config) = (self.config_file(id), self.config(id));
             if !path.exists() {
-                std::fs::write(&path, config.to_toml()).map_err(at(&path))?;
+                std::fs::write(&path, for_shared_machine(config).to_toml()).map_err(at(&path))?;
                 continue;
             }
             let existing = Config::load(Some(&path), [], &[])?;
@@ -359,6 +359,14 @@ fn last_line(log: &Path) -> String {
     let text = std::fs::read_to_string(log).unwrap_or_default();
     let line = text.lines().rev().find(|line| !line.trim().is_empty()).unwrap_or("the log is empty");
     format!("{line} ({})", log.display())
+}
+
+/// Replaces the settings that a node would derive from the whole machine. An earlier release, which `bench --spawn-binary`
+/// can run, also requires explicit values.
+fn for_shared_machine(mut config: Config) -> Config {
+    config.node.runtime_threads = 2;
+    config.store.filter_cache_mib = 256;
+    config
 }
 
 #[cfg(test)]
