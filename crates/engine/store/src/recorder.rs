@@ -160,7 +160,7 @@ impl Recorder {
         true
     }
 
-    /// Returns the progress, and starts counting anew.
+    /// Returns the progress, and resets it.
     pub fn take_progress(&self) -> Progress {
         std::mem::take(&mut lock(&self.queue.state).progress)
     }
