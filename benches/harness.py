@@ -14,11 +14,13 @@ from pathlib import Path
 from typing import NamedTuple
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "tests/launcher"))
-from cluster import ADMINISTRATOR, NODES, Cluster
+from cluster import ADMINISTRATOR, Cluster
+from cluster import NODES as NODES
 from cluster import Json as Json
 from ports import FIX_OFFSET as FIX_OFFSET
 from ports import HTTP_OFFSET as HTTP_OFFSET
 from ports import METRICS_OFFSET as METRICS_OFFSET
+from ports import free_port as free_port
 
 ROOT = Path(__file__).resolve().parents[1]
 
