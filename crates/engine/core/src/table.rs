@@ -12,7 +12,7 @@ use crate::digest::{SECRETS, fold};
 use crate::prefetch::prefetch_at;
 use crate::types::{
     AccountId, AccountName, AssetId, BomVersion, Code, CommandId, MarketId, OrderId, PlantId, Price, PrincipalName,
-    WorkOrderId,
+    PurchaseId, Sequence, WorkOrderId,
 };
 
 /// The index of a record in its table.
@@ -30,8 +30,9 @@ pub type Hash = u32;
 pub struct HashSeed(pub u64, pub u64);
 
 impl HashSeed {
+    /// Returns the hash of a key that fits in two words.
     #[inline]
-    fn words(self, low: u64, high: u64) -> u32 {
+    pub(crate) fn words(self, low: u64, high: u64) -> u32 {
         let product = fold(low ^ SECRETS[0] ^ self.0, high ^ SECRETS[1] ^ self.1);
         // Mix a second time. The hash's low bits select the bucket, but the low bits of a product depend only on the
         // low bits of its factors. With some seeds, whole runs of consecutive ids would otherwise land in one bucket.
@@ -129,6 +130,20 @@ impl Key for (Slot, Code) {
 }
 
 impl Key for WorkOrderId {
+    #[inline]
+    fn hash(self, seed: HashSeed) -> u32 {
+        seed.words(self.0, 0)
+    }
+}
+
+impl Key for PurchaseId {
+    #[inline]
+    fn hash(self, seed: HashSeed) -> u32 {
+        seed.words(self.0, 0)
+    }
+}
+
+impl Key for Sequence {
     #[inline]
     fn hash(self, seed: HashSeed) -> u32 {
         seed.words(self.0, 0)

@@ -1,6 +1,7 @@
 //! The keys of the plants' values in the table of pieces.
 
 use crate::codec::{record, tagged};
+use crate::table::{HashSeed, Key};
 use crate::types::{AccountId, AssetId, Code, PlantId, PurchaseId, Sequence, StockCause, ValueStage, WorkOrderId};
 
 tagged! {
@@ -219,5 +220,42 @@ tagged! {
         1 => Material(AssetId),
         /// The operation with this index.
         2 => Operation(u32),
+    }
+}
+
+impl Key for StockKey {
+    #[inline]
+    fn hash(self, seed: HashSeed) -> u32 {
+        seed.words(self.plant.0.into(), self.item.0.into())
+    }
+}
+
+impl Key for TotalKey {
+    #[inline]
+    fn hash(self, seed: HashSeed) -> u32 {
+        let stock = u64::from(self.stock.plant.0) << u32::BITS | u64::from(self.stock.item.0);
+        seed.words(stock, u16::from_le_bytes([self.stage.number(), self.cause.number()]).into())
+    }
+}
+
+impl Key for DeliveryKey {
+    #[inline]
+    fn hash(self, seed: HashSeed) -> u32 {
+        (self.account, self.item).hash(seed)
+    }
+}
+
+impl Key for InputKey {
+    #[inline]
+    fn hash(self, seed: HashSeed) -> u32 {
+        let (Input::Material(AssetId(number)) | Input::Operation(number)) = self.input;
+        seed.words(self.order.0, number.into())
+    }
+}
+
+impl Key for OutputPage {
+    #[inline]
+    fn hash(self, seed: HashSeed) -> u32 {
+        seed.words(self.order.0, self.index.into())
     }
 }

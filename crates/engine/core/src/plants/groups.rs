@@ -1,7 +1,7 @@
 //! The open work orders, purchases and plans, indexed by the fields on which lists filter. The indexes are not stored.
 
 use std::collections::BTreeMap;
-use std::ops::{Bound, RangeBounds};
+use std::ops::RangeBounds;
 
 use super::Plants;
 use super::hooks::PlantsHooks;
@@ -54,36 +54,42 @@ impl Grouped for ProductionPlan {
     }
 }
 
-/// The slot of each record, by group and id.
+/// The slot of each record, by group and id. There are far fewer groups than records, so most comparisons are of ids.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub struct Groups(BTreeMap<(Group, u64), Slot>);
+pub struct Groups(BTreeMap<Group, BTreeMap<u64, Slot>>);
 
 impl Groups {
     pub fn insert(&mut self, slot: Slot, record: &impl Grouped) {
-        self.0.extend(record.keys().into_iter().map(|key| (key, slot)));
+        record.keys().into_iter().for_each(|key| self.insert_key(key, slot));
     }
 
     pub fn remove(&mut self, record: &impl Grouped) {
-        for key in record.keys() {
-            self.0.remove(&key).expect("every open record is indexed");
-        }
+        record.keys().into_iter().for_each(|key| self.remove_key(key));
     }
 
     /// Moves a changed record to its new groups. Only the keys that differ cost anything.
     pub fn update<R: Grouped>(&mut self, slot: Slot, before: &R, after: &R) {
         for (old, new) in before.keys().into_iter().zip(after.keys()).filter(|(old, new)| old != new) {
-            self.0.remove(&old).expect("every open record is indexed");
-            self.0.insert(new, slot);
+            self.remove_key(old);
+            self.insert_key(new, slot);
         }
     }
 
     /// Returns the slots of a group's records within an id range, ordered by id.
     pub fn slots(&self, group: Group, ids: impl RangeBounds<u64>) -> impl DoubleEndedIterator<Item = Slot> {
-        let within = |bound: Bound<&u64>, limit| match bound {
-            Bound::Unbounded => Bound::Included((group, limit)),
-            bound => bound.map(|id| (group, *id)),
-        };
-        self.0.range((within(ids.start_bound(), 0), within(ids.end_bound(), u64::MAX))).map(|(_, slot)| *slot)
+        self.0.get(&group).map(|members| members.range(ids)).into_iter().flatten().map(|(_, slot)| *slot)
+    }
+
+    fn insert_key(&mut self, (group, id): (Group, u64), slot: Slot) {
+        self.0.entry(group).or_default().insert(id, slot);
+    }
+
+    fn remove_key(&mut self, (group, id): (Group, u64)) {
+        let members = self.0.get_mut(&group).expect("every open record's group exists");
+        members.remove(&id).expect("every open record is indexed");
+        if members.is_empty() {
+            self.0.remove(&group);
+        }
     }
 }
 

@@ -167,7 +167,7 @@ impl Plants {
             exact_prices: BTreeMap::new(),
             allocations: Allocations::default(),
             origins: Origins::default(),
-            values: Values::default(),
+            values: Values::new(seed),
             undo_log: UndoLog::default(),
         }
     }

@@ -25,6 +25,7 @@ mod returns;
 mod state;
 mod stock;
 mod trades;
+mod undo_map;
 
 use std::ops::Bound;
 

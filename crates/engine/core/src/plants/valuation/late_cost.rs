@@ -14,7 +14,7 @@ use trace::Returns;
 
 use super::layers::{Layer, Layers};
 use super::orders::InputValue;
-use super::state::Values;
+use super::state::{TotalChange, Values};
 use super::stock::Stock;
 use crate::base::{InputKey, LedgerOf, StockKey};
 use crate::event::Valuation;
@@ -99,7 +99,7 @@ impl Values {
 
     /// Books the changes of the shares, and adds the shares to the costs at which goods can come back.
     fn add_shares(&mut self, shares: &Self, sign: i128) {
-        for (&(key, work_order), change) in &shares.changes {
+        for &TotalChange { key, work_order, change } in &shares.changes {
             let change = Valuation::of_value(sign * change.value);
             self.work_order = work_order;
             match key.stage {

@@ -1,13 +1,13 @@
 //! The valuation state, its storage in pieces, and its invariants.
 
 use std::collections::BTreeMap;
-use std::collections::btree_map::Entry;
 
 use super::layers::{Layers, LayersMax};
 use super::orders::{InputValue, product_key};
 use super::recorded::{RecordedCost, TracedMovement};
 use super::returns::ReturnedLot;
 use super::stock::Stock;
+use super::undo_map::UndoMap;
 use crate::base::{
     BrokenInvariant, DeliveryKey, Input, InputKey, LedgerOf, OutputPage, PieceKey, StockKey, TotalKey, ValueKey, ensure,
 };
@@ -16,65 +16,27 @@ use crate::event::{RepricedItem, ReturnedUnits, Valuation, ValueChange};
 use crate::plants::Plants;
 use crate::plants::hooks::PlantsHooks;
 use crate::rules::Rule;
+use crate::table::{HashSeed, Key};
 use crate::types::{AccountId, AssetId, PurchaseId, Sequence, StockCause, ValueStage, WorkOrderId};
 
-/// A map that remembers the previous values of changed entries, until the changes are stored or rolled back.
-#[derive(Debug)]
-pub struct UndoMap<K, V> {
-    entries: BTreeMap<K, V>,
-    before: BTreeMap<K, Option<V>>,
+/// A change of a running total, and the work order that caused it.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct TotalChange {
+    pub key: TotalKey,
+    pub work_order: Option<WorkOrderId>,
+    pub change: Valuation,
 }
 
-impl<K, V> Default for UndoMap<K, V> {
-    fn default() -> Self {
-        Self { entries: BTreeMap::new(), before: BTreeMap::new() }
-    }
-}
-
-impl<K, V> std::ops::Deref for UndoMap<K, V> {
-    type Target = BTreeMap<K, V>;
-
-    fn deref(&self) -> &Self::Target {
-        &self.entries
-    }
-}
-
-impl<K: Ord + Copy, V: Clone + Default + PartialEq> UndoMap<K, V> {
-    /// Returns an entry for changing, which is created if it is missing.
-    pub fn edit(&mut self, key: K) -> &mut V {
-        let entry = self.entries.entry(key);
-        self.before.entry(key).or_insert_with(|| match &entry {
-            Entry::Occupied(entry) => Some(entry.get().clone()),
-            Entry::Vacant(_) => None,
-        });
-        entry.or_default()
-    }
-
-    /// Removes an entry.
-    pub fn remove(&mut self, key: K) {
-        if let Some(old) = self.entries.remove(&key) {
-            self.before.entry(key).or_insert(Some(old));
+/// Sorts changes, and adds up those of the same total and work order.
+pub(super) fn combine(changes: &mut Vec<TotalChange>) {
+    changes.sort_by_key(|it| (it.key, it.work_order));
+    changes.dedup_by(|next, first| {
+        let is_alike = (next.key, next.work_order) == (first.key, first.work_order);
+        if is_alike {
+            first.change += next.change;
         }
-    }
-
-    /// Changes an entry, and removes it if it then has the default value.
-    pub fn update<R>(&mut self, key: K, change: impl FnOnce(&mut V) -> R) -> R {
-        let entry = self.edit(key);
-        let result = change(entry);
-        if *entry == V::default() {
-            self.remove(key);
-        }
-        result
-    }
-
-    fn roll_back(&mut self) {
-        while let Some((key, before)) = self.before.pop_first() {
-            match before {
-                Some(value) => self.entries.insert(key, value),
-                None => self.entries.remove(&key),
-            };
-        }
-    }
+        is_alike
+    });
 }
 
 /// The value of all stock and work in progress.
@@ -107,8 +69,8 @@ pub struct Values {
     pub(super) repriced_items: Vec<RepricedItem>,
     /// The costs that each reversing event of the current record takes back.
     pub(crate) undone: BTreeMap<Sequence, Vec<RecordedCost>>,
-    /// The changes of the current record.
-    pub(super) changes: BTreeMap<(TotalKey, Option<WorkOrderId>), Valuation>,
+    /// The changes of the current record, not yet [combined](combine).
+    pub(super) changes: Vec<TotalChange>,
     /// Whether these are the shares of one [late cost](super::late_cost), so that every other cost is zero.
     pub(super) are_shares: bool,
     /// For shares: whether the replayed record held no actual value at a bound, so that no bound applies to its shares.
@@ -118,14 +80,36 @@ pub struct Values {
 }
 
 impl Values {
+    pub fn new(seed: HashSeed) -> Self {
+        Self {
+            totals: UndoMap::new(seed),
+            stocks: UndoMap::new(seed),
+            provisional: UndoMap::new(seed),
+            receipts: UndoMap::new(seed),
+            deliveries: UndoMap::new(seed),
+            returns: UndoMap::new(seed),
+            returned: UndoMap::new(seed),
+            merged_returned: UndoMap::new(seed),
+            unmatched: UndoMap::new(seed),
+            detached: UndoMap::new(seed),
+            repriced: UndoMap::new(seed),
+            location_since: UndoMap::new(seed),
+            purchases: UndoMap::new(seed),
+            inputs: UndoMap::new(seed),
+            outputs: UndoMap::new(seed),
+            output_pages: UndoMap::new(seed),
+            ..Self::default()
+        }
+    }
+
     /// Creates the empty shares of a late cost.
-    pub(super) fn shares() -> Self {
-        Self { are_shares: true, layers_max: LayersMax::FromLevel4, ..Self::default() }
+    pub(super) fn empty_shares(&self) -> Self {
+        Self { are_shares: true, layers_max: LayersMax::FromLevel4, ..Self::new(self.totals.seed()) }
     }
 
     /// Adds a change to those of the current record.
     pub(super) fn note(&mut self, stock: StockKey, stage: ValueStage, cause: StockCause, change: Valuation) {
-        *self.changes.entry((TotalKey { stock, stage, cause }, self.work_order)).or_default() += change;
+        self.changes.push(TotalChange { key: TotalKey { stock, stage, cause }, work_order: self.work_order, change });
     }
 
     pub(super) fn has_changes(&self) -> bool {
@@ -134,23 +118,24 @@ impl Values {
 
     /// Adds the changes of the current record to the running totals, and returns those that are not zero, by plant.
     pub(super) fn take_changes(&mut self) -> Vec<ValueChange> {
-        let all = std::mem::take(&mut self.changes);
-        let first = all.keys().next().copied();
-        let mut changes: Vec<_> = all.into_iter().filter(|(_, change)| *change != Valuation::default()).collect();
+        combine(&mut self.changes);
+        let first = self.changes.first().copied();
+        self.changes.retain(|it| it.change != Valuation::default());
         // A late price may enter and leave a stock under one cause. An event must list its shares, so it shows both steps.
-        if changes.is_empty()
-            && let Some((key, repriced)) = first.zip(self.repriced_items.first())
+        if self.changes.is_empty()
+            && let Some((first, repriced)) = first.zip(self.repriced_items.first())
         {
             let share = repriced.shares[0].goods.value;
-            changes.extend([share, -share].map(|value| (key, Valuation::of_value(value))));
+            self.changes
+                .extend([share, -share].map(|value| TotalChange { change: Valuation::of_value(value), ..first }));
         }
-        let add = |((key, work_order), change): ((TotalKey, _), _)| {
+        let add = |TotalChange { key, work_order, change }| {
             let TotalKey { stock: StockKey { plant, item }, stage, cause } = key;
             let total = self.totals.edit(key);
             *total += change;
             ValueChange { plant, item, stage, cause, work_order, change, total: *total }
         };
-        changes.into_iter().map(add).collect()
+        self.changes.drain(..).map(add).collect()
     }
 
     pub(super) fn totals_of(
@@ -211,18 +196,15 @@ impl<P: PlantsHooks> LedgerOf<P> {
     }
 
     #[inline]
-    fn store_map<K: Ord, V: PartialEq + Encode>(
+    fn store_map<K: Key + Ord, V: Clone + Default + PartialEq + Encode>(
         &mut self,
         map_of: impl Fn(&mut Values) -> &mut UndoMap<K, V>,
         piece_key: impl Fn(K) -> ValueKey,
     ) {
-        while let Some((key, before)) = map_of(&mut self.plants.values).before.pop_first() {
-            let entries = std::mem::take(&mut map_of(&mut self.plants.values).entries);
-            let after = entries.get(&key);
-            if after != before.as_ref() {
-                self.put_pieces(PieceKey::Value(piece_key(key)), after);
-            }
-            map_of(&mut self.plants.values).entries = entries;
+        if map_of(&mut self.plants.values).has_changes() {
+            let mut map = std::mem::take(map_of(&mut self.plants.values));
+            map.store(|key, value| self.put_pieces(PieceKey::Value(piece_key(key)), value));
+            *map_of(&mut self.plants.values) = map;
         }
     }
 
@@ -268,8 +250,11 @@ impl<P: PlantsHooks> LedgerOf<P> {
 
 impl Plants {
     pub(in crate::plants) fn restore_value_piece(&mut self, key: ValueKey, bytes: &[u8]) -> Result<(), String> {
-        fn read<K: Ord, V: Decode>(map: &mut UndoMap<K, V>, key: K, bytes: &[u8]) -> Result<(), String> {
-            map.entries.insert(key, V::from_bytes(bytes).map_err(|error| error.to_string())?);
+        fn read<K: Key + Ord, V>(map: &mut UndoMap<K, V>, key: K, bytes: &[u8]) -> Result<(), String>
+        where
+            V: Clone + Default + PartialEq + Decode,
+        {
+            map.restore(key, V::from_bytes(bytes).map_err(|error| error.to_string())?);
             Ok(())
         }
         let values = &mut self.values;

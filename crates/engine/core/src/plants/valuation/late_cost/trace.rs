@@ -15,7 +15,7 @@ use crate::plants::valuation::arithmetic::{apportion, share};
 use crate::plants::valuation::layers::{Layer, LayerKind, Reference};
 use crate::plants::valuation::movements::{has_own_price, reversed_in};
 use crate::plants::valuation::orders::product_key;
-use crate::plants::valuation::state::Values;
+use crate::plants::valuation::state::{Values, combine};
 use crate::types::{
     AccountId, AssetId, CommandId, Quantity, Sequence, StockCause, StockMoveKind, ValueStage, WorkOrderId,
 };
@@ -44,7 +44,8 @@ pub fn follow(
     journal: &Journal<'_>,
     returns: Returns,
 ) -> Shares {
-    let actual = std::mem::replace(&mut ledger.plants.values, Values::shares());
+    let shares = ledger.plants.values.empty_shares();
+    let actual = std::mem::replace(&mut ledger.plants.values, shares);
     let mut trace = Trace {
         ledger,
         actual: &actual,
@@ -62,7 +63,9 @@ pub fn follow(
     trace.run(receipt.view());
     let is_estimate = trace.was_corrected || !trace.queue.is_empty();
     let orders = trace.orders.into_values().map(|it| it.order).collect();
-    Shares { values: std::mem::replace(&mut ledger.plants.values, actual), orders, is_estimate }
+    let mut values = std::mem::replace(&mut ledger.plants.values, actual);
+    combine(&mut values.changes);
+    Shares { values, orders, is_estimate }
 }
 
 /// Returns the units of a receipt whose cost is still an estimate.
