@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 use std::fmt;
 
 use super::Line;
-use super::compact_text::CompactText;
+use super::compact_text::{KeyText, ShortText};
 use crate::codec::{Decode, DecodeError, Encode, Input, Output, numbered, record};
 
 /// A description of a transaction, for statements.
@@ -14,7 +14,7 @@ pub type Memo = Line<1_024>;
 ///
 /// Names sort segment by segment, so the names at and below a prefix are adjacent, and the prefix comes first.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub struct AccountName(CompactText);
+pub struct AccountName(ShortText);
 
 impl AccountName {
     /// The maximum length in bytes.
@@ -29,7 +29,7 @@ impl AccountName {
     #[must_use]
     #[inline]
     pub fn new(text: &str) -> Option<Self> {
-        (Self::is_plain(text.as_bytes()) || Self::is_valid(text)).then(|| Self(CompactText::new(text)))
+        (Self::is_plain(text.as_bytes()) || Self::is_valid(text)).then(|| Self(ShortText::new(text)))
     }
 
     /// Recognizes most valid names eight bytes at a time, because every node decodes two names for each leg. These names
@@ -91,7 +91,7 @@ impl AccountName {
     #[inline]
     pub fn prefixes(&self) -> impl Iterator<Item = Self> {
         let text = self.as_str();
-        text.match_indices(Self::SEPARATOR).map(|(end, _)| Self(CompactText::new(&text[..end]))).chain([self.clone()])
+        text.match_indices(Self::SEPARATOR).map(|(end, _)| Self(ShortText::new(&text[..end]))).chain([self.clone()])
     }
 
     /// Returns whether this name is `prefix` or is below it. `a:b` is within `a`, but `ab` is not.
@@ -127,7 +127,7 @@ impl PartialOrd for AccountName {
 
 /// An idempotency key as the client wrote it: any UTF-8 text. The API derives the command id from it.
 #[derive(Clone, PartialEq, Eq)]
-pub struct TextKey(CompactText);
+pub struct TextKey(KeyText);
 
 impl TextKey {
     /// The maximum length in bytes.
@@ -137,7 +137,7 @@ impl TextKey {
     #[must_use]
     #[inline]
     pub fn new(text: &str) -> Option<Self> {
-        (1..=Self::LEN_MAX).contains(&text.len()).then(|| Self(CompactText::new(text)))
+        (1..=Self::LEN_MAX).contains(&text.len()).then(|| Self(KeyText::new(text)))
     }
 
     /// Returns the text.

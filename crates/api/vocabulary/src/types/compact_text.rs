@@ -5,19 +5,21 @@
 use std::cmp::Ordering;
 use std::sync::Arc;
 
-/// The length up to which text is stored inline. With the length and the tag, it fills 32 bytes.
-const INLINE_LEN_MAX: usize = 30;
+/// Text for names, of which the state and each command have many.
+pub(super) type ShortText = CompactText<30>;
+/// Text for keys and references, which are often a UUID with a prefix.
+pub(super) type KeyText = CompactText<46>;
 
 /// Immutable UTF-8 text. Its length determines the variant and unused bytes are zero, so equal text has equal fields.
 #[derive(Clone, PartialEq, Eq, Hash)]
-pub(super) enum CompactText {
+pub(super) enum CompactText<const INLINE_LEN_MAX: usize> {
     Inline { len: u8, bytes: [u8; INLINE_LEN_MAX] },
     Shared(Arc<str>),
 }
 
-const _: () = assert!(size_of::<Option<CompactText>>() == 32, "the text must fill half a cache line");
+const _: () = assert!(size_of::<Option<ShortText>>() == 32 && size_of::<Option<KeyText>>() == 48, "no byte is padding");
 
-impl CompactText {
+impl<const INLINE_LEN_MAX: usize> CompactText<INLINE_LEN_MAX> {
     #[inline]
     pub fn new(text: &str) -> Self {
         let mut bytes = [0; INLINE_LEN_MAX];
@@ -45,21 +47,21 @@ impl CompactText {
     }
 }
 
-impl Default for CompactText {
+impl<const INLINE_LEN_MAX: usize> Default for CompactText<INLINE_LEN_MAX> {
     #[inline]
     fn default() -> Self {
         Self::new("")
     }
 }
 
-impl Ord for CompactText {
+impl<const INLINE_LEN_MAX: usize> Ord for CompactText<INLINE_LEN_MAX> {
     #[inline]
     fn cmp(&self, other: &Self) -> Ordering {
         self.as_bytes().cmp(other.as_bytes())
     }
 }
 
-impl PartialOrd for CompactText {
+impl<const INLINE_LEN_MAX: usize> PartialOrd for CompactText<INLINE_LEN_MAX> {
     #[inline]
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
         Some(self.cmp(other))
@@ -75,9 +77,9 @@ mod tests {
         let texts: Vec<String> =
             (0..20).flat_map(|count| ["", "\0", "a", "z"].map(|end| "é".repeat(count) + end)).collect();
         for text in &texts {
-            assert_eq!(CompactText::new(text).as_str(), text);
+            assert_eq!(ShortText::new(text).as_str(), text);
             for other in &texts {
-                let (compact, other_compact) = (CompactText::new(text), CompactText::new(other));
+                let (compact, other_compact) = (ShortText::new(text), ShortText::new(other));
                 assert_eq!((compact == other_compact, compact.cmp(&other_compact)), (text == other, text.cmp(other)));
             }
         }

@@ -2,12 +2,12 @@
 
 use std::fmt;
 
-use super::compact_text::CompactText;
+use super::compact_text::KeyText;
 use crate::codec::{Decode, DecodeError, Encode, Input, Output};
 
 /// A line of text: UTF-8 without control characters.
 #[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Line<const MAX: usize>(CompactText);
+pub struct Line<const MAX: usize>(KeyText);
 
 /// A name or a remark.
 pub type Text = Line<256>;
@@ -27,7 +27,7 @@ impl<const MAX: usize> Line<MAX> {
         // Without an early exit, the compiler checks many bytes at once.
         let is_plain = || text.bytes().fold(true, |is_plain, byte| is_plain & (b' '..=b'~').contains(&byte));
         let legal = text.len() <= Self::LEN_MAX && (is_plain() || !text.chars().any(char::is_control));
-        legal.then(|| Self(CompactText::new(text)))
+        legal.then(|| Self(KeyText::new(text)))
     }
 
     /// Creates a line from any text by truncating it and removing control characters.
@@ -35,7 +35,7 @@ impl<const MAX: usize> Line<MAX> {
     #[inline]
     pub fn cut(text: &str) -> Self {
         let text = &text[..text.floor_char_boundary(Self::LEN_MAX)];
-        Self(CompactText::new(&text.replace(char::is_control, "")))
+        Self(KeyText::new(&text.replace(char::is_control, "")))
     }
 
     /// Returns the text.
