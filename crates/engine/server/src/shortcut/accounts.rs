@@ -2,7 +2,7 @@
 //!
 //! The journal's index has no list of all records of an account, and writing one would slow every command. Instead, the
 //! first stream that passes a *span* of events notes the accounts in each of the span's *slices*. Later streams on the
-//! node, for any account, read only their own slices.
+//! node, for any account, read only their own slices. The first stream decodes its own slices twice.
 
 use std::collections::HashMap;
 use std::ops::RangeInclusive;

@@ -42,7 +42,7 @@ pub(super) fn steps(record: &Record, last: Sequence) -> impl Iterator<Item = (St
 pub(super) struct Table {
     pub events: RangeInclusive<Sequence>,
     sums: BTreeMap<StepKey, i128>,
-    /// Whether an extension has exceeded the size limit, so that no other is tried.
+    /// Whether an extension has reached the size limit, so that no other is tried.
     is_full: bool,
 }
 
@@ -56,8 +56,12 @@ impl Table {
         self.sums.range(StepKey { day: Day(i32::MIN), ..key }..=key).map(|(_, sum)| *sum).reduce(|one, next| one + next)
     }
 
-    /// Returns a table that also covers `range` and the events between it and this table, or `None` if that table
-    /// would have more than `sums_max` sums. It ends before a record that continues after `last`.
+    fn add(&mut self, record: &Record, last: Sequence) {
+        steps(record, last).for_each(|(key, amount)| *self.sums.entry(key).or_default() += amount);
+    }
+
+    /// Returns a table that also covers `range` and the events between it and this table. It ends before a record that
+    /// continues after `last`, or once it has `sums_max` sums. It gains earlier events only if all of them fit.
     fn extended(
         &self,
         reading: &HistoryReader,
@@ -65,20 +69,30 @@ impl Table {
         range: &RangeInclusive<Sequence>,
         last: Sequence,
         sums_max: usize,
-    ) -> Result<Option<Self>, ReadFault> {
+    ) -> Result<Self, ReadFault> {
         let (first, mut end) = (*self.events.start().min(range.start()), *self.events.end().max(range.end()));
-        let mut sums = self.sums.clone();
-        for part in outside(&self.events, &(first..=end)) {
-            for_each_record(reading, Scan::forward(reading, dating.key(None), part), |record| {
-                if record.view().last_sequence() > last {
-                    end = Sequence(record.sequence.0 - 1);
-                } else if sums.len() <= sums_max {
-                    steps(record, last).for_each(|(key, amount)| *sums.entry(key).or_default() += amount);
-                }
-                Ok(())
-            })?;
+        let [earlier, later] = outside(&self.events, &(first..=end));
+        let mut larger = self.clone();
+        for_each_record(reading, Scan::forward(reading, dating.key(None), earlier), |record| {
+            larger.is_full = larger.sums.len() >= sums_max;
+            if !larger.is_full {
+                larger.add(record, last);
+            }
+            Ok(())
+        })?;
+        if larger.is_full {
+            return Ok(Self { is_full: true, ..self.clone() });
         }
-        Ok((sums.len() <= sums_max).then_some(Self { events: first..=end, sums, is_full: false }))
+        for_each_record(reading, Scan::forward(reading, dating.key(None), later), |record| {
+            larger.is_full = larger.sums.len() >= sums_max;
+            if larger.is_full || record.view().last_sequence() > last {
+                end = end.min(Sequence(record.sequence.0 - 1));
+            } else {
+                larger.add(record, last);
+            }
+            Ok(())
+        })?;
+        Ok(Self { events: first..=end, ..larger })
     }
 }
 
@@ -133,13 +147,30 @@ impl DatedTotals {
         if table.is_full || records_outside.collect::<Result<Vec<_>, _>>()?.len() < RECORDS_MIN {
             return Ok(table);
         }
-        let larger = table.extended(reading, dating, &local, last, self.sums_max)?;
-        let larger = Arc::new(larger.unwrap_or_else(|| Table { is_full: true, ..Table::clone(&table) }));
+        let larger = Arc::new(table.extended(reading, dating, &local, last, self.sums_max)?);
         let mut tables = machine::lock(&self.tables);
         // A concurrent report may have stored its own extension.
         if tables.get(&dating).map(Arc::as_ptr) == stored.as_ref().map(Arc::as_ptr) {
             tables.insert(dating, Arc::clone(&larger));
         }
         Ok(larger)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::query::accounting::reports::testing::Books;
+    use counterfoil_rng::Rng;
+
+    #[tokio::test]
+    async fn a_table_keeps_the_records_that_fit() {
+        let books = Books::with_volumes(&mut Rng::new(3), 3, 0);
+        let (last, sums_max) = (books.last, 20);
+        let build = move |reading: &HistoryReader| {
+            DatedTotals::new(sums_max).covering(reading, Dating::Backdated, &(Sequence(1)..=last), last)
+        };
+        let table = books.history.read(build).await.expect("a table");
+        assert!(table.is_full && table.sums.len() >= sums_max && *table.events.end() < last, "{table:?}");
     }
 }
