@@ -14,6 +14,10 @@ data:
     data_dir = "/data/node"
     client_listen = "0.0.0.0:7400"
     raft_listen = "0.0.0.0:7500"
+    # The pods have no limits, so the defaults would follow the host's size. Raise these two with the pods' requests.
+    runtime_threads = 2
+    [store]
+    filter_cache_mib = 256
     [telemetry]
     metrics_listen = "0.0.0.0:7600"
     [console]

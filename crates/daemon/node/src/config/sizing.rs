@@ -1,7 +1,8 @@
-//! The settings that are derived from the size of the machine if they are zero. A container's limits count.
+//! The settings that are derived from the size of the machine if they are zero. The limits of a container or a service count.
 
 use std::fs::read_to_string;
 use std::num::NonZero;
+use std::path::{Path, PathBuf};
 use std::thread::available_parallelism;
 
 use super::Config;
@@ -16,9 +17,6 @@ const OTHER_BUSY_THREADS: usize = 6;
 /// The automatic filter cache is the memory divided by this number, and at least the minimum.
 const FILTER_CACHE_DIVISOR: u64 = 16;
 const FILTER_CACHE_MIB_MIN: u64 = 256;
-
-/// The memory limit of a container, with cgroups v2 and v1. A file without a limit has no number, or a huge one.
-const CONTAINER_LIMITS: [&str; 2] = ["/sys/fs/cgroup/memory.max", "/sys/fs/cgroup/memory/memory.limit_in_bytes"];
 
 impl Config {
     /// Returns the number of threads that serve clients.
@@ -51,8 +49,25 @@ fn filter_cache_mib_for(memory_bytes: Option<u64>) -> u64 {
 /// Returns the size of the memory in bytes, or `None` if it is unknown.
 fn memory_bytes() -> Option<u64> {
     let installed = total_memory(&read_to_string("/proc/meminfo").ok()?)?;
-    let limits = CONTAINER_LIMITS.iter().filter_map(|path| read_to_string(path).ok()?.trim().parse().ok());
+    let files = limit_files(&read_to_string("/proc/self/cgroup").unwrap_or_default());
+    // A file without a limit has no number, or a huge one.
+    let limits = files.iter().filter_map(|path| read_to_string(path).ok()?.trim().parse().ok());
     Some(limits.fold(installed, u64::min))
+}
+
+/// Returns the files with the memory limits of this process's control groups and of their parents, for cgroups v2 and v1.
+fn limit_files(cgroups: &str) -> Vec<PathBuf> {
+    let mut files = Vec::new();
+    for line in cgroups.lines() {
+        let (root, group, name) = match line.splitn(3, ':').collect::<Vec<_>>()[..] {
+            [_, "", group] => ("/sys/fs/cgroup", group, "memory.max"),
+            [_, "memory", group] => ("/sys/fs/cgroup/memory", group, "memory.limit_in_bytes"),
+            _ => continue,
+        };
+        let groups = Path::new(group.trim_start_matches('/')).ancestors();
+        files.extend(groups.map(|group| Path::new(root).join(group).join(name)));
+    }
+    files
 }
 
 fn total_memory(meminfo: &str) -> Option<u64> {
@@ -73,6 +88,17 @@ mod tests {
         config.node.runtime_threads = 1;
         config.store.filter_cache_mib = 3;
         assert_eq!((config.runtime_threads(), config.filter_cache_mib()), (1, 3));
+    }
+
+    #[test]
+    fn the_limits_of_a_service_and_of_a_container_are_found() {
+        let files = |cgroups| limit_files(cgroups).iter().map(|path| path.display().to_string()).collect::<Vec<_>>();
+        let service = ["/system.slice/counterfoil.service", "/system.slice", ""];
+        assert_eq!(
+            files("0::/system.slice/counterfoil.service\n"),
+            service.map(|group| format!("/sys/fs/cgroup{group}/memory.max"))
+        );
+        assert_eq!(files("5:cpu,cpuacct:/a\n4:memory:/\n"), ["/sys/fs/cgroup/memory/memory.limit_in_bytes"]);
     }
 
     #[test]
