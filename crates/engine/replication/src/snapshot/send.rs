@@ -236,8 +236,9 @@ async fn next_part(
     match stage {
         Stage::Begin(offer) => {
             let copy = local.clone();
-            let outbox = off_runtime(move || copy.snapshots.send(&copy.meta)).await?;
-            Ok(Some((Part::Begin(*offer), Stage::File(OpenSnapshot(Some(Arc::new(outbox))), 0))))
+            // Without a first part the transfer fails, and the next one offers the newest snapshot.
+            let outbox = off_runtime(move || copy.snapshots.send_unless_replaced(&copy.meta)).await?;
+            Ok(outbox.map(|outbox| (Part::Begin(*offer), Stage::File(OpenSnapshot(Some(Arc::new(outbox))), 0))))
         }
         Stage::File(outbox, offset) => {
             let reader = outbox.0.clone().ok_or(StoreError::Closed)?;

@@ -114,6 +114,17 @@ impl Snapshots {
         Outbox::open(&self.shared.disk, meta)
     }
 
+    /// Like [`Self::send`], but returns `None` if newer snapshots have replaced the file.
+    ///
+    /// # Errors
+    /// Returns an error if the newest snapshot cannot be opened.
+    pub fn send_unless_replaced(&self, meta: &SnapshotMeta) -> Result<Option<Outbox>, StoreError> {
+        match self.send(meta) {
+            Err(_) if self.latest().is_some_and(|latest| latest.position > meta.position) => Ok(None),
+            opened => opened.map(Some),
+        }
+    }
+
     /// Opens the newest verified snapshot, as [`Self::send`] does.
     ///
     /// # Errors

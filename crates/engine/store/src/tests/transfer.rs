@@ -72,6 +72,23 @@ fn a_lagging_node_installs_a_snapshot_and_continues() {
 }
 
 #[test]
+fn a_snapshot_that_newer_ones_replaced_is_not_an_error() {
+    let dir = tempfile::tempdir().expect("temp dir");
+    let mut node = Running::open(dir.path()).expect("opens");
+    let snapshots = node.engine.snapshots();
+    let [oldest, _, newest] = [10, 20, 30].map(|index| {
+        node.apply_to(WORKLOAD, index).expect("applied");
+        node.engine.write_snapshot().expect("written");
+        snapshots.latest().expect("exists")
+    });
+    assert!(matches!(snapshots.send_unless_replaced(&oldest), Ok(None)));
+    assert!(matches!(snapshots.send_unless_replaced(&newest), Ok(Some(_))));
+    std::fs::remove_file(&newest.path).expect("removed");
+    assert!(snapshots.send_unless_replaced(&newest).is_err(), "the loss of the newest snapshot is a fault");
+    node.close();
+}
+
+#[test]
 fn a_crash_right_after_the_install_starts_from_the_snapshot() {
     let (one, two) = (tempfile::tempdir().expect("temp dir"), tempfile::tempdir().expect("temp dir"));
     let mut ahead = Running::open(one.path()).expect("opens");
