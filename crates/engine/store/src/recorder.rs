@@ -3,8 +3,8 @@
 //! A *view* is data that only queries read: positions, candles and order changes. Recordings run in log order, on the
 //! `record` thread or on the apply thread. An entry is reported as applied only after its recording.
 //!
-//! The apply thread never waits for the record thread to wake. If it needs the history or a view, it runs the queued
-//! recordings itself ([`Recorder::catch_up`]), so it is correct even if that thread is stalled or was never started.
+//! The apply thread never waits for the record thread to wake. If it needs the history or a view, it waits for the running
+//! recording, and runs the queued ones itself ([`Recorder::catch_up`]).
 
 use std::collections::VecDeque;
 use std::io;

@@ -149,6 +149,8 @@ impl Engine {
         let position_changes = self.recorder.spare_changes();
         let recording = Recording { effects: Arc::clone(effects), lent_positions: None, position_changes, done: None };
         self.recorder.submit(recording, true);
+        // The ledger needs its positions back, because it updates them itself after the next batch.
+        self.settle();
         self.freeze_index(IndexWriter::freeze_if_full);
         self.bound_backlog()
     }
