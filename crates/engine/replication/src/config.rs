@@ -236,7 +236,8 @@ impl ReplicationConfig {
             // Make this threshold unreachable, so that a follower gets a snapshot only if the entries that it needs
             // have been purged, never merely because it lags.
             replication_lag_threshold: u64::MAX / 2,
-            snapshot_policy: SnapshotPolicy::LogsSinceLast(self.snapshot_entries),
+            // The supervision loop triggers snapshots, by the rule in `snapshot_pace`.
+            snapshot_policy: SnapshotPolicy::Never,
             max_in_snapshot_log_to_keep: if self.hold_log { u64::MAX } else { self.keep_entries },
             purge_batch_size: (self.keep_entries / 8).max(1),
             api_channel_size: Some(PROPOSALS_MAX as u64 * 2),

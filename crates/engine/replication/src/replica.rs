@@ -230,11 +230,6 @@ impl Replica {
         &self.shared.backup_jobs
     }
 
-    /// Returns the size of the log on disk, in bytes.
-    pub(crate) fn log_bytes(&self) -> u64 {
-        self.shared.log.disk_bytes()
-    }
-
     /// Queues a proposal immediately and returns a future for its result. Proposals from one caller keep their order.
     /// `proposal` is an encoded [`Proposal`](counterfoil_core::command::Proposal).
     ///

@@ -2,8 +2,10 @@
 //!
 //! A snapshot copies the whole state so that the log can be purged. For a large state, it waits until the log outweighs
 //! the state. Snapshots then write no more bytes than the log does, whatever the state's size.
+//!
+//! The rule keeps no counters, so a restart changes nothing.
 
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+use crate::config::ReplicationConfig;
 
 /// A snapshot of a state up to this size never waits.
 const SMALL_STATE_BYTES: u64 = 32 << 20;
@@ -12,52 +14,22 @@ const SMALL_STATE_BYTES: u64 = 32 << 20;
 /// location of each entry in memory.
 const LIMIT_FACTOR_MAX: u64 = 16;
 
-/// The growth of the log since the last snapshot began.
-#[derive(Debug, Default)]
-pub(crate) struct SnapshotPace {
-    log_bytes: AtomicU64,
-    state_bytes: AtomicU64,
-    /// The number of times that the log has reached the entry limit.
-    limits_reached: AtomicU64,
-    is_required: AtomicBool,
+/// The applied entries after the newest snapshot.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct LogGrowth {
+    pub entries: u64,
+    pub bytes: u64,
 }
 
-impl SnapshotPace {
-    /// Counts an applied proposal.
-    pub fn note_proposal(&self, bytes: usize) {
-        self.log_bytes.fetch_add(bytes as u64, Ordering::Relaxed);
-    }
-
-    pub fn set_state_bytes(&self, bytes: u64) {
-        self.state_bytes.store(bytes, Ordering::Relaxed);
-    }
-
-    /// Starts counting again, because a snapshot begins.
-    pub fn reset(&self) {
-        self.log_bytes.store(0, Ordering::Relaxed);
-        self.limits_reached.store(0, Ordering::Relaxed);
-        self.is_required.store(false, Ordering::Relaxed);
-    }
-
-    /// Returns whether the log's size calls for a snapshot, given the configured `limit` in bytes.
-    pub fn is_log_too_large(&self, limit: u64) -> bool {
-        let state = self.state_bytes.load(Ordering::Relaxed);
-        self.log_bytes.load(Ordering::Relaxed) >= state.clamp(limit, limit.saturating_mul(LIMIT_FACTOR_MAX))
-    }
-
-    /// Makes [`Self::accepts`] accept the next snapshot. Call it before triggering one, because openraft does not pass
-    /// on why it requests a snapshot.
-    pub fn require(&self) {
-        self.is_required.store(true, Ordering::Relaxed);
-    }
-
-    /// Returns whether to build a snapshot that openraft requests. If one is declined, openraft requests another
-    /// when the log has grown by the entry limit again.
-    pub fn accepts(&self) -> bool {
-        let state = self.state_bytes.load(Ordering::Relaxed);
-        self.is_required.load(Ordering::Relaxed)
-            || state <= SMALL_STATE_BYTES.max(self.log_bytes.load(Ordering::Relaxed))
-            || self.limits_reached.fetch_add(1, Ordering::Relaxed) + 1 >= LIMIT_FACTOR_MAX
+impl LogGrowth {
+    /// Returns whether to take a snapshot of a state of `state_bytes`.
+    pub fn requires_snapshot(self, state_bytes: u64, config: &ReplicationConfig) -> bool {
+        let has_reached = |factor: u64| {
+            self.entries >= config.snapshot_entries.saturating_mul(factor)
+                || self.bytes >= config.snapshot_bytes.saturating_mul(factor)
+        };
+        let is_cheap = state_bytes <= SMALL_STATE_BYTES.max(self.bytes);
+        has_reached(if is_cheap { 1 } else { LIMIT_FACTOR_MAX })
     }
 }
 
@@ -65,33 +37,24 @@ impl SnapshotPace {
 mod tests {
     use super::*;
 
-    const MIB: u64 = 1 << 20;
-
-    fn pace(state_mib: u64, log_mib: u64) -> SnapshotPace {
-        let pace = SnapshotPace::default();
-        pace.set_state_bytes(state_mib * MIB);
-        pace.note_proposal((log_mib * MIB) as usize);
-        pace
+    fn is_required(state_mib: u64, entries: u64, log_mib: u64) -> bool {
+        LogGrowth { entries, bytes: log_mib << 20 }.requires_snapshot(state_mib << 20, &ReplicationConfig::default())
     }
 
     #[test]
     fn the_size_limit_grows_with_the_state_up_to_a_bound() {
-        let is_too_large = |(state, log)| pace(state, log).is_log_too_large(256 * MIB);
-        let cases = [(1, 255), (1, 256), (900, 899), (900, 900), (9_000, 4_095), (9_000, 4_096)];
-        assert_eq!(cases.map(is_too_large), [false, true, false, true, false, true]);
+        for (state_mib, limit_mib) in [(1, 256), (900, 900), (9_000, 4_096)] {
+            assert!(!is_required(state_mib, 1, limit_mib - 1) && is_required(state_mib, 1, limit_mib), "{state_mib}");
+        }
     }
 
     #[test]
     fn the_entry_limit_is_deferred_only_for_a_large_state_and_not_for_long() {
-        assert!(pace(32, 0).accepts() && pace(100, 100).accepts());
-        let large = pace(100, 99);
-        for _ in 0..2 {
-            assert_eq!((1..).find(|_| large.accepts()), Some(LIMIT_FACTOR_MAX));
-            large.reset();
+        for (state_mib, log_mib, limit) in [(32, 1, 50_000), (100, 100, 50_000), (100, 99, 800_000)] {
+            assert!(
+                !is_required(state_mib, limit - 1, log_mib) && is_required(state_mib, limit, log_mib),
+                "{state_mib}"
+            );
         }
-        large.require();
-        assert!(large.accepts());
-        large.reset();
-        assert!(!large.accepts());
     }
 }

@@ -2,6 +2,7 @@
 
 use std::io;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use openraft::EntryPayload;
@@ -13,7 +14,6 @@ use super::{ApplyInner, BACKLOG_BYTES_MAX, MemberIds};
 use crate::errors::ReadError;
 use crate::fault::FaultCell;
 use crate::principals::Principals;
-use crate::snapshot_pace::SnapshotPace;
 use crate::types::{AppliedPosition, NodeId, TypeConfig};
 use counterfoil_core::types::LogIndex;
 use counterfoil_core::{Ledger, StateDigest};
@@ -66,6 +66,7 @@ impl ApplyHandle {
         let bytes = if let EntryPayload::Normal(proposal) = &entry.0.payload { proposal.proposal().len() } else { 0 };
         let share = bytes.clamp(BACKLOG_BYTES_MAX / ENTRIES_MAX, BACKLOG_BYTES_MAX) as u32;
         let permit = Arc::clone(&self.shared.backlog).acquire_many_owned(share).await.map_err(|_| self.ended())?;
+        lock(&self.shared.longest_entry).queued(Instant::now());
         self.push(Job::Entry(Box::new(QueuedEntry { entry, prepared: None, permit })))
     }
 
@@ -129,14 +130,15 @@ impl ApplyHandle {
         self.shared.member_ids().removed(id)
     }
 
-    /// Returns the longest recent time for which one step of any kind held the thread.
+    /// Returns the longest recent time for which one step of any kind held the thread, or one entry held all later ones.
     pub(crate) fn longest_step(&self) -> Duration {
-        lock(&self.shared.longest_step).at(Instant::now())
+        let step = lock(&self.shared.longest_step).at(Instant::now());
+        step.max(lock(&self.shared.longest_entry).at(Instant::now()))
     }
 
-    /// Returns the growth of the log since the last snapshot started.
-    pub(crate) fn snapshot_pace(&self) -> &SnapshotPace {
-        &self.shared.snapshot_pace
+    /// Returns the size of the state's pages.
+    pub(crate) fn state_bytes(&self) -> u64 {
+        self.shared.state_bytes.load(Ordering::Relaxed)
     }
 
     /// Returns the readers of the event history.

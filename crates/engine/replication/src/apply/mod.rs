@@ -9,6 +9,7 @@ mod queue;
 
 use std::collections::BTreeSet;
 use std::io;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use openraft::EntryPayload;
@@ -18,10 +19,9 @@ pub use self::handle::ApplyHandle;
 use self::queue::{Job, QueuedEntry, Queues, ReadFn, Step};
 use crate::config::ENTRIES_BYTES_MAX;
 use crate::fault::{Fault, FaultCell};
-use crate::health::longest_step::LongestStep;
+use crate::health::longest_step::{LongestEntry, LongestStep};
 use crate::principals::Principals;
 use crate::raft::codec;
-use crate::snapshot_pace::SnapshotPace;
 use crate::types::{Applied, AppliedPosition, Membership, NodeId, Reply};
 use counterfoil_core::DecodeError;
 use counterfoil_core::types::Stamp;
@@ -39,8 +39,9 @@ struct ApplyInner {
     published: watch::Sender<AppliedPosition>,
     member_ids: Mutex<MemberIds>,
     principals: Principals,
-    snapshot_pace: SnapshotPace,
+    state_bytes: AtomicU64,
     longest_step: Mutex<LongestStep>,
+    longest_entry: Mutex<LongestEntry>,
 }
 
 /// The applied membership, and every id that has ever been a member. Both are derived from the log alone, so they are
@@ -121,8 +122,9 @@ pub fn apply_thread(mut engine: Engine, reads_max: usize, faults: FaultCell) -> 
         // A decoding error is reported later, when Raft requests the applied membership.
         member_ids: Mutex::new(MemberIds::of(&engine).unwrap_or_default()),
         principals,
-        snapshot_pace: SnapshotPace::default(),
+        state_bytes: AtomicU64::new(engine.state_bytes()),
         longest_step: Mutex::default(),
+        longest_entry: Mutex::default(),
     });
     let handle = ApplyHandle {
         shared: shared.clone(),
@@ -178,6 +180,7 @@ impl ApplyThread {
                 Step::Job(job) => {
                     let is_entry = matches!(job, Job::Entry(_));
                     shared.timed(|| self.run_job(job))?;
+                    shared.state_bytes.store(self.engine.state_bytes(), Ordering::Relaxed);
                     if is_entry {
                         since = Instant::now();
                     }
@@ -217,7 +220,6 @@ impl ApplyThread {
             }
             Job::BeginSnapshot(result_tx) => {
                 let applied = self.engine.position().is_some();
-                self.shared.snapshot_pace.reset();
                 drop(result_tx.send(applied.then(|| self.engine.begin_snapshot())));
                 Ok(())
             }
@@ -259,8 +261,6 @@ impl ApplyThread {
             }
             EntryPayload::Normal(proposal) => {
                 let bytes = proposal.proposal();
-                self.shared.snapshot_pace.set_state_bytes(self.engine.state_bytes());
-                self.shared.snapshot_pace.note_proposal(bytes.len());
                 let prepared = prepared.unwrap_or_else(|| self.preparer.prepare(position, bytes).map(Box::new))?;
                 self.engine.execute(position, Entry::Commands(prepared))?
             }
@@ -272,15 +272,13 @@ impl ApplyThread {
             // Publish the applied position before responding, so that a client that has the response can read its own
             // write.
             shared.publish(applied);
+            let finished = Instant::now();
+            lock(&shared.longest_entry).applied(finished);
             if let Some(responder) = responder {
                 // Report the ledger's time, not the proposal's timestamp: the ledger ignores a timestamp that would
                 // move its time backwards.
                 let stamp = Stamp { term: applied.term, index: applied.index, time: applied.time };
-                responder.send(Reply(is_proposal.then(|| Applied {
-                    stamp,
-                    effects,
-                    timing: (started, Instant::now()),
-                })));
+                responder.send(Reply(is_proposal.then(|| Applied { stamp, effects, timing: (started, finished) })));
             }
             drop(permit);
         };

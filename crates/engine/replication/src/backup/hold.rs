@@ -3,7 +3,7 @@
 //! By default openraft purges the entries that a snapshot covers. With backups enabled, the log must be kept until the
 //! next backup has copied it, or points between two backups could not be restored. So openraft is configured to keep
 //! everything, and this module triggers the purges. This module purges what openraft would, except for the entries that
-//! are not backed up yet. Once the log exceeds its size limit, even those entries are purged.
+//! are not backed up yet. Once those entries exceed their size limit, they are purged too.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -14,6 +14,7 @@ use crate::fault::Fault;
 use crate::health::status;
 use crate::replica::Replica;
 use counterfoil_core::types::LogIndex;
+use counterfoil_store::log::Log;
 use tokio::time::{MissedTickBehavior, interval};
 
 /// Interval between checks for purgeable entries.
@@ -33,7 +34,7 @@ pub struct Hold {
 
 impl Hold {
     /// Creates a hold. It retains the whole log until the caller reports which entries the next backup needs. The hold
-    /// is ignored while the log is larger than `bytes_max`.
+    /// is ignored while the entries that it retains are larger than `bytes_max`.
     #[must_use]
     pub fn new(bytes_max: u64) -> Self {
         Self { from: AtomicU64::new(0), writing: [NO_HOLD; 2].map(|from| Arc::new(AtomicU64::new(from))), bytes_max }
@@ -68,17 +69,22 @@ impl Hold {
         Some(self.from.load(Ordering::Relaxed)).filter(|from| *from != NO_HOLD).map(LogIndex)
     }
 
-    /// Returns whether a log of `log_bytes` should be backed up soon, so that it can be purged.
+    /// Returns whether retained entries of this size should be backed up soon.
     #[must_use]
-    pub fn is_near_limit(&self, log_bytes: u64) -> bool {
-        self.first_retained() != NO_HOLD && log_bytes > self.bytes_max / 2
+    pub fn is_near_limit(&self, retained_bytes: u64) -> bool {
+        retained_bytes > self.bytes_max / 2
+    }
+
+    /// Returns the size of the retained entries. Earlier entries do not count, even if they wait for a snapshot.
+    fn retained_bytes(&self, log: &Log) -> u64 {
+        log.bytes_of(LogIndex(self.first_retained()), LogIndex(u64::MAX))
     }
 
     /// Returns the exclusive end of the range of entries that may be purged. `snapshot_end` is the index after the last
     /// entry of the newest snapshot. The last `kept` entries before `snapshot_end` are never purged.
-    fn purge_end(&self, snapshot_end: u64, kept: u64, log_bytes: u64) -> u64 {
+    fn purge_end(&self, snapshot_end: u64, kept: u64, retained_bytes: u64) -> u64 {
         let free = snapshot_end.saturating_sub(kept);
-        if log_bytes > self.bytes_max { free } else { free.min(self.first_retained()) }
+        if retained_bytes > self.bytes_max { free } else { free.min(self.first_retained()) }
     }
 }
 
@@ -101,6 +107,10 @@ impl Drop for WriteGuard {
 }
 
 impl Replica {
+    pub(crate) fn retained_bytes(&self, hold: &Hold) -> u64 {
+        hold.retained_bytes(&self.shared.log)
+    }
+
     /// Periodically purges the entries that no backup needs, until the node stops.
     ///
     /// # Errors
@@ -113,7 +123,7 @@ impl Replica {
             tick.tick().await;
             let metrics = status::metrics(&self.shared.raft);
             let Some(snapshot) = metrics.snapshot else { continue };
-            let end = hold.purge_end(snapshot.index + 1, kept, self.shared.log.disk_bytes());
+            let end = hold.purge_end(snapshot.index + 1, kept, self.retained_bytes(hold));
             let begin = metrics.purged.map_or(0, |purged| purged.index + 1);
             // Purge in batches, as openraft would.
             if end < begin + (kept / 8).max(1) {
@@ -134,13 +144,15 @@ impl Replica {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::apply::testing::position;
+    use counterfoil_store::log::{LogEntry, LogOptions};
 
     #[test]
     fn entries_are_retained_until_the_log_exceeds_its_limit() {
         let hold = Hold::new(1_000);
         assert_eq!(hold.purge_end(500, 100, 900), 0, "the start of the next backup is not known yet");
         hold.release();
-        assert_eq!((hold.from(), hold.is_near_limit(900)), (None, false));
+        assert_eq!(hold.from(), None);
         assert_eq!(hold.purge_end(500, 100, 900), 400, "as openraft would");
         hold.keep_from(LogIndex(250));
         assert_eq!(hold.purge_end(500, 100, 900), 250);
@@ -159,5 +171,19 @@ mod tests {
         assert_eq!(hold.purge_end(500, 100, 900), 400);
         hold.keep_from(LogIndex(250));
         assert_eq!(hold.purge_end(500, 100, 1_001), 400, "a full disk is worse than a gap");
+    }
+
+    #[test]
+    fn entries_that_are_backed_up_do_not_count_towards_the_limit() {
+        let dir = tempfile::tempdir().expect("a directory");
+        let (log, _writer) = Log::open(dir.path(), LogOptions::default()).expect("a log");
+        let entry = |index| LogEntry { position: position(index), bytes: vec![0; 968].into() };
+        log.append((0..10).map(entry).collect(), Box::new(drop));
+        let hold = Hold::new(5_000);
+        assert_eq!(hold.retained_bytes(&log), 10_000);
+        hold.keep_from(LogIndex(8));
+        assert_eq!(hold.retained_bytes(&log), 2_000);
+        hold.release();
+        assert_eq!(hold.retained_bytes(&log), 0);
     }
 }

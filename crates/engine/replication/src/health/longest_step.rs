@@ -1,4 +1,4 @@
-//! The longest recent step of the apply thread. Every command and read waits for the step that is running.
+//! The longest recent stall of the apply thread, or of the stages around it. Every later command waits for it.
 
 use std::time::Duration;
 
@@ -35,6 +35,35 @@ impl LongestStep {
     }
 }
 
+/// Times each entry through all stages, from when it is the oldest unfinished entry until it is applied.
+#[derive(Debug, Default)]
+pub(crate) struct LongestEntry {
+    unfinished: usize,
+    steps: LongestStep,
+}
+
+impl LongestEntry {
+    pub fn queued(&mut self, now: Instant) {
+        self.unfinished += 1;
+        if self.unfinished == 1 {
+            self.steps.begin(now);
+        }
+    }
+
+    pub fn applied(&mut self, now: Instant) {
+        self.steps.end(now);
+        self.unfinished -= 1;
+        if self.unfinished > 0 {
+            self.steps.begin(now);
+        }
+    }
+
+    /// Returns the time of the slowest recent entry, which may be unfinished.
+    pub fn at(&self, now: Instant) -> Duration {
+        self.steps.at(now)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -51,5 +80,16 @@ mod tests {
         assert_eq!([119, 121, 192].map(|now| steps.at(at(now)).as_secs()), [9, 2, 0]);
         steps.begin(at(200));
         assert_eq!(steps.at(at(223)).as_secs(), 23);
+    }
+
+    #[test]
+    fn an_entry_counts_from_the_end_of_its_predecessor() {
+        let start = Instant::now();
+        let at = |seconds| start + Duration::from_secs(seconds);
+        let mut entries = LongestEntry::default();
+        [0, 1, 1].into_iter().for_each(|now| entries.queued(at(now)));
+        assert_eq!(entries.at(at(2)).as_secs(), 2, "no thread has started on the first entry");
+        [3, 8, 10].into_iter().for_each(|now| entries.applied(at(now)));
+        assert_eq!(entries.at(at(40)).as_secs(), 5);
     }
 }

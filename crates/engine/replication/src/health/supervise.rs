@@ -15,7 +15,9 @@ use tokio::time::{MissedTickBehavior, interval};
 use crate::fault::Fault;
 use crate::health::status;
 use crate::replica::Replica;
+use crate::snapshot_pace::LogGrowth;
 use crate::types::TypeConfig;
+use counterfoil_core::types::LogIndex;
 
 type ServerMetrics = RaftServerMetrics<TypeConfig>;
 
@@ -89,7 +91,7 @@ impl Replica {
             if let Err(fatal) = running_state {
                 return self.raft_ended(&fatal);
             }
-            if shared.apply.snapshot_pace().is_log_too_large(config.snapshot_bytes)
+            if self.growth_since_snapshot().requires_snapshot(shared.apply.state_bytes(), config)
                 && let Err(fatal) = self.take_snapshot().await
             {
                 return self.raft_ended(&fatal);
@@ -108,9 +110,20 @@ impl Replica {
         }
     }
 
+    fn growth_since_snapshot(&self) -> LogGrowth {
+        let receiver = self.shared.raft.metrics();
+        let [first, end] = {
+            let metrics = receiver.borrow_watched();
+            [metrics.snapshot, metrics.last_applied].map(|id| id.map_or(0, |id| id.index + 1))
+        };
+        LogGrowth {
+            entries: end.saturating_sub(first),
+            bytes: self.shared.log.bytes_of(LogIndex(first), LogIndex(end)),
+        }
+    }
+
     /// Starts a snapshot, unless one is being built.
     pub(crate) async fn take_snapshot(&self) -> Result<(), Fatal<TypeConfig>> {
-        self.shared.apply.snapshot_pace().require();
         self.shared.raft.trigger().snapshot().await
     }
 

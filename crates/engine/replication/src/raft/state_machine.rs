@@ -207,10 +207,6 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         Ok(())
     }
 
-    async fn try_create_snapshot_builder(&mut self, force: bool) -> Option<SnapshotBuilder> {
-        if force || self.apply.snapshot_pace().accepts() { Some(self.get_snapshot_builder().await) } else { None }
-    }
-
     async fn get_snapshot_builder(&mut self) -> SnapshotBuilder {
         SnapshotBuilder { machine: self.clone(), job: self.apply.begin_snapshot().await }
     }

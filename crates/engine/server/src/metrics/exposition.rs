@@ -129,7 +129,8 @@ fn log(page: &mut Page, status: &Status) {
     page.count("log_syncs", "Write-ahead log fsyncs", syncs.count);
     page.seconds_total("log_sync", "Total time in log fsyncs", syncs.total);
     page.seconds("log_sync_max", "Longest log fsync", syncs.max);
-    let help = "Longest entry, group of reads or other step on the apply thread, in the last one to two minutes";
+    let help =
+        "Longest entry through all its stages, or other step on the apply thread, in the last one to two minutes";
     page.seconds("apply_max", help, status.measured.apply_max);
 }
 

@@ -108,7 +108,6 @@ pub const SEGMENT_BYTES_MIN: u64 = 16 << 10;
 pub struct Log {
     handle: Arc<Handle>,
     entry_bytes_max: u64,
-    segment_bytes: u64,
 }
 
 #[derive(Debug)]
@@ -140,7 +139,7 @@ impl Log {
         assert!((SEGMENT_BYTES_MIN..=SEGMENT_BYTES_MAX).contains(&size) && size.is_multiple_of(4096));
         let writer = recovery::open(dir, options)?;
         let handle = Arc::new(Handle(Arc::clone(&writer.shared)));
-        Ok((Self { handle, entry_bytes_max: writer::entry_bytes_max(size), segment_bytes: size }, writer))
+        Ok((Self { handle, entry_bytes_max: writer::entry_bytes_max(size) }, writer))
     }
 
     /// Creates a log that contains only a vote in the empty directory `dir`. The log is durable on return.
@@ -213,10 +212,10 @@ impl Log {
         &self.shared().dir
     }
 
-    /// Returns the disk space used by segments, in bytes. Spare segment files that are not yet in use are not counted.
+    /// Returns the disk space of the entries in `from..to_exclusive` that the log has, in bytes. It takes constant time.
     #[must_use]
-    pub fn disk_bytes(&self) -> u64 {
-        self.shared().lock().view.segments.len() as u64 * self.segment_bytes
+    pub fn bytes_of(&self, from: LogIndex, to_exclusive: LogIndex) -> u64 {
+        self.shared().lock().view.bytes_of(from.0..to_exclusive.0)
     }
 
     /// Returns the maximum payload size of an entry in bytes.

@@ -4,12 +4,13 @@
 //! module does no locking and no I/O.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::ops::Range;
 use std::sync::Arc;
 
 use bytes::Bytes;
 
 use super::{LogBounds, LogEntry};
-use crate::segment::Segment;
+use crate::segment::{Segment, record_bytes};
 use crate::{Position, StoreError};
 use counterfoil_core::types::{LogIndex, Term};
 
@@ -33,6 +34,14 @@ pub(super) struct Slot {
     pub location: Option<EntryLocation>,
     /// Distinguishes this entry from a truncated entry with the same index.
     pub serial: u64,
+    /// The disk space of all earlier entries, counted from an arbitrary start.
+    bytes_before: u64,
+}
+
+impl Slot {
+    fn bytes_through(&self) -> u64 {
+        self.bytes_before + record_bytes(self.len as usize) as u64
+    }
 }
 
 /// An entry that is on disk and no longer cached.
@@ -103,6 +112,16 @@ impl View {
         }
     }
 
+    /// Returns the disk space of the log's entries within a range of indexes.
+    pub(super) fn bytes_of(&self, indexes: Range<u64>) -> u64 {
+        let (first, end) = (indexes.start.max(self.first), indexes.end.min(self.end()));
+        if first >= end {
+            return 0;
+        }
+        let slot = |index| self.slot(index).expect("the index is within the log");
+        slot(end - 1).bytes_through() - slot(first).bytes_before
+    }
+
     /// Returns whether the entry is in the log but not durable yet. An entry gets its on-disk location only after its
     /// fsync.
     pub(super) fn is_unsynced(&self, position: Position) -> bool {
@@ -134,7 +153,8 @@ impl View {
     }
 
     fn push_slot(&mut self, term: Term, len: u32, location: Option<EntryLocation>) {
-        self.slots.push_back(Slot { term, len, location, serial: self.next_serial });
+        let bytes_before = self.slots.back().map_or(0, Slot::bytes_through);
+        self.slots.push_back(Slot { term, len, location, serial: self.next_serial, bytes_before });
         self.next_serial += 1;
     }
 
@@ -278,6 +298,18 @@ mod tests {
         assert_eq!(indexes(&view, 8, 100, 100), [] as [u64; 0]);
         view.purge_to(at(1, 5));
         assert_eq!(indexes(&view, 0, 7, 100), [6]);
+    }
+
+    #[test]
+    fn sizes_follow_purges_and_truncations() {
+        let size = |len| record_bytes(len) as u64;
+        let mut view = View::new(1 << 20);
+        view.append(&[entry(1, 5, 10), entry(1, 6, 200), entry(1, 7, 3_000)]).expect("appended");
+        assert_eq!([0..7, 7..u64::MAX, 8..9].map(|range| view.bytes_of(range)), [size(10) + size(200), size(3_000), 0]);
+        view.purge_to(at(1, 5));
+        view.truncate_after(Some(at(1, 6)));
+        view.append(&[entry(2, 7, 40)]).expect("appended");
+        assert_eq!(view.bytes_of(0..u64::MAX), size(200) + size(40));
     }
 
     #[test]

@@ -290,7 +290,7 @@ impl BackupManager {
     }
 
     fn log_near_limit(&self) -> bool {
-        self.shared.hold.is_near_limit(self.shared.replica.log_bytes())
+        self.shared.hold.is_near_limit(self.shared.replica.retained_bytes(&self.shared.hold))
     }
 
     /// Lifts the rate limit of the running jobs while the retained log approaches its size limit.
