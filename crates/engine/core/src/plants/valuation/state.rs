@@ -143,14 +143,16 @@ impl Values {
         stock: StockKey,
         stage: ValueStage,
     ) -> impl Iterator<Item = (StockCause, Valuation)> {
-        let totals = self.totals.range(TotalKey { stock, stage, cause: StockCause::ALL[0] }..);
-        totals.take_while(move |(key, _)| (key.stock, key.stage) == (stock, stage)).map(|(key, sum)| (key.cause, *sum))
+        let [first, last] =
+            [0, StockCause::ALL.len() - 1].map(|at| TotalKey { stock, stage, cause: StockCause::ALL[at] });
+        self.totals.range(first..=last).map(|(key, sum)| (key.cause, *sum))
     }
 
     /// Returns the valued materials and operations of a work order.
     pub(super) fn inputs_of(&self, order: WorkOrderId) -> impl Iterator<Item = (InputKey, InputValue)> {
-        let inputs = self.inputs.range(InputKey { order, input: Input::Material(AssetId(0)) }..);
-        inputs.take_while(move |(key, _)| key.order == order).map(|(key, value)| (*key, *value))
+        let [first, last] =
+            [Input::Material(AssetId(0)), Input::Operation(u32::MAX)].map(|input| InputKey { order, input });
+        self.inputs.range(first..=last).map(|(key, value)| (*key, *value))
     }
 
     /// Discards the changes of a linked chain that failed.

@@ -61,7 +61,8 @@ impl<K: Key + Ord, V: Clone + Default + PartialEq> UndoMap<K, V> {
         self.get(key).is_some()
     }
 
-    /// Returns the entries within a range, in the order of their keys.
+    /// Returns the entries within a range, in the order of their keys. Give the range its real end: it also visits the keys
+    /// whose removal is not stored yet, which a later `take_while` cannot see.
     pub fn range(&self, keys: impl RangeBounds<K>) -> impl DoubleEndedIterator<Item = (&K, &V)> {
         self.sorted.range(keys).filter_map(|(key, slot)| Some((key, self.entries[*slot].value.as_ref()?)))
     }
