@@ -61,7 +61,7 @@ impl Table {
     }
 
     /// Returns a table that also covers `range` and the events between it and this table. It ends before a record that
-    /// continues after `last`, or once it has `sums_max` sums. It gains earlier events only if all of them fit.
+    /// continues after `last`, or once it has `sums_max` sums. If the earlier events do not fit, it starts again from the first.
     fn extended(
         &self,
         reading: &HistoryReader,
@@ -81,7 +81,7 @@ impl Table {
             Ok(())
         })?;
         if larger.is_full {
-            return Ok(Self { is_full: true, ..self.clone() });
+            return Self::empty_at(first).extended(reading, dating, &(first..=end), last, sums_max);
         }
         for_each_record(reading, Scan::forward(reading, dating.key(None), later), |record| {
             larger.is_full = larger.sums.len() >= sums_max;
@@ -166,11 +166,15 @@ mod tests {
     #[tokio::test]
     async fn a_table_keeps_the_records_that_fit() {
         let books = Books::with_volumes(&mut Rng::new(3), 3, 0);
-        let (last, sums_max) = (books.last, 20);
+        let (last, sums_max) = (books.last, 100);
         let build = move |reading: &HistoryReader| {
-            DatedTotals::new(sums_max).covering(reading, Dating::Backdated, &(Sequence(1)..=last), last)
+            let totals = DatedTotals::new(sums_max);
+            let recent = totals.covering(reading, Dating::Backdated, &(Sequence(last.0 - 100)..=last), last)?;
+            assert!(!recent.is_full && !recent.sums.is_empty(), "{recent:?}");
+            totals.covering(reading, Dating::Backdated, &(Sequence(1)..=last), last)
         };
         let table = books.history.read(build).await.expect("a table");
+        assert_eq!(*table.events.start(), Sequence(1));
         assert!(table.is_full && table.sums.len() >= sums_max && *table.events.end() < last, "{table:?}");
     }
 }
