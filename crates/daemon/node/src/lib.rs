@@ -170,7 +170,7 @@ impl Node {
             snapshot_bytes: config.node.staggered(configured.snapshot_bytes),
             sync_slow: Duration::from_millis(config.store.sync_slow_ms),
             sync_hung: Duration::from_millis(config.store.sync_hung_ms),
-            hold_log: config.backup.is_on(),
+            held_log_bytes_max: config.backup.is_on().then_some(config.backup.log_mib << 20),
             join: config.cluster.join,
             predecessors: fencing::predecessors(&disk, &config.node.data_dir)?,
             ..configured

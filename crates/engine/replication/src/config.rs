@@ -99,9 +99,9 @@ pub struct ReplicationConfig {
     /// Number of entries that stay in the log although the newest snapshot covers them, so that a briefly absent
     /// follower can catch up without a snapshot.
     pub keep_entries: u64,
-    /// Whether the log is retained for backups. If so, only [`Replica::purge_log_loop`](crate::Replica::purge_log_loop)
-    /// purges it.
-    pub hold_log: bool,
+    /// The size up to which the log is retained for backups, if they are enabled. Only
+    /// [`Replica::purge_log_loop`](crate::Replica::purge_log_loop) then purges it.
+    pub held_log_bytes_max: Option<u64>,
     /// The old clusters that this node was recovered from. This node makes their nodes stop when they contact it
     /// (fencing).
     pub predecessors: Vec<ClusterId>,
@@ -137,7 +137,7 @@ impl Default for ReplicationConfig {
             snapshot_entries: 50_000,
             snapshot_bytes: 256 << 20,
             keep_entries: 10_000,
-            hold_log: false,
+            held_log_bytes_max: None,
             predecessors: Vec::new(),
             join: false,
             append_entries_max: 1024,
@@ -238,7 +238,7 @@ impl ReplicationConfig {
             replication_lag_threshold: u64::MAX / 2,
             // The supervision loop triggers snapshots, by the rule in `snapshot_pace`.
             snapshot_policy: SnapshotPolicy::Never,
-            max_in_snapshot_log_to_keep: if self.hold_log { u64::MAX } else { self.keep_entries },
+            max_in_snapshot_log_to_keep: if self.held_log_bytes_max.is_some() { u64::MAX } else { self.keep_entries },
             purge_batch_size: (self.keep_entries / 8).max(1),
             api_channel_size: Some(PROPOSALS_MAX as u64 * 2),
             // A follower under repair restarts with an empty log, so openraft must accept that a follower's log can

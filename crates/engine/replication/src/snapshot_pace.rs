@@ -14,6 +14,10 @@ const SMALL_STATE_BYTES: u64 = 32 << 20;
 /// location of each entry in memory.
 const LIMIT_FACTOR_MAX: u64 = 16;
 
+/// A snapshot stops waiting when the log reaches the limit for backups divided by this number. Backups speed up at half of
+/// that limit and lose restore points at the limit, and a waiting snapshot must cause neither.
+const HELD_LOG_DIVISOR: u64 = 4;
+
 /// The applied entries after the newest snapshot.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct LogGrowth {
@@ -28,8 +32,9 @@ impl LogGrowth {
             self.entries >= config.snapshot_entries.saturating_mul(factor)
                 || self.bytes >= config.snapshot_bytes.saturating_mul(factor)
         };
-        let is_cheap = state_bytes <= SMALL_STATE_BYTES.max(self.bytes);
-        has_reached(if is_cheap { 1 } else { LIMIT_FACTOR_MAX })
+        let may_wait = state_bytes > SMALL_STATE_BYTES.max(self.bytes)
+            && config.held_log_bytes_max.is_none_or(|held| self.bytes < held / HELD_LOG_DIVISOR);
+        has_reached(if may_wait { LIMIT_FACTOR_MAX } else { 1 })
     }
 }
 
@@ -46,6 +51,16 @@ mod tests {
         for (state_mib, limit_mib) in [(1, 256), (900, 900), (9_000, 4_096)] {
             assert!(!is_required(state_mib, 1, limit_mib - 1) && is_required(state_mib, 1, limit_mib), "{state_mib}");
         }
+    }
+
+    #[test]
+    fn waiting_never_brings_the_log_near_the_limit_for_backups() {
+        let is_required = |held_mib: u64, entries, log_mib: u64| {
+            let config = ReplicationConfig { held_log_bytes_max: Some(held_mib << 20), ..ReplicationConfig::default() };
+            LogGrowth { entries, bytes: log_mib << 20 }.requires_snapshot(9_000 << 20, &config)
+        };
+        assert!(!is_required(4_096, 50_000, 1_023) && is_required(4_096, 1, 1_024));
+        assert!(!is_required(64, 50_000, 15) && !is_required(64, 49_999, 16) && is_required(64, 50_000, 16));
     }
 
     #[test]

@@ -75,7 +75,8 @@ impl Hold {
         retained_bytes > self.bytes_max / 2
     }
 
-    /// Returns the size of the retained entries. Earlier entries do not count, even if they wait for a snapshot.
+    /// Returns the size of the retained entries. That is the whole log after a start and at the start of a backup, so
+    /// `snapshot_pace` keeps the whole log well below the limit.
     fn retained_bytes(&self, log: &Log) -> u64 {
         log.bytes_of(LogIndex(self.first_retained()), LogIndex(u64::MAX))
     }
@@ -148,7 +149,7 @@ mod tests {
     use counterfoil_store::log::{LogEntry, LogOptions};
 
     #[test]
-    fn entries_are_retained_until_the_log_exceeds_its_limit() {
+    fn entries_are_retained_until_they_exceed_their_limit() {
         let hold = Hold::new(1_000);
         assert_eq!(hold.purge_end(500, 100, 900), 0, "the start of the next backup is not known yet");
         hold.release();

@@ -110,6 +110,7 @@ impl Replica {
         }
     }
 
+    /// Queued entries count, because a snapshot request queues after them.
     fn growth_since_snapshot(&self) -> LogGrowth {
         let receiver = self.shared.raft.metrics();
         let [first, end] = {

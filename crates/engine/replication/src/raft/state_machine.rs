@@ -1,7 +1,7 @@
 //! Implements openraft's state machine and snapshots on the apply thread.
 //!
 //! openraft counts an entry as applied once it is queued. Its other calls queue behind the entries, so they see no difference.
-//! Everything else must use the published position instead of openraft's `last_applied`.
+//! Reads and reports must use the published position instead of openraft's `last_applied`.
 
 use std::io;
 
