@@ -306,6 +306,7 @@ mod tests {
         let mut view = View::new(1 << 20);
         view.append(&[entry(1, 5, 10), entry(1, 6, 200), entry(1, 7, 3_000)]).expect("appended");
         assert_eq!([0..7, 7..u64::MAX, 8..9].map(|range| view.bytes_of(range)), [size(10) + size(200), size(3_000), 0]);
+        assert_eq!(view.bytes_of(6..8), size(200) + size(3_000));
         view.purge_to(at(1, 5));
         view.truncate_after(Some(at(1, 6)));
         view.append(&[entry(2, 7, 40)]).expect("appended");
