@@ -278,7 +278,7 @@ impl ApplyThread {
                 // Report the ledger's time, not the proposal's timestamp: the ledger ignores a timestamp that would
                 // move its time backwards.
                 let stamp = Stamp { term: applied.term, index: applied.index, time: applied.time };
-                responder.send(Reply(is_proposal.then(|| Applied { stamp, effects, timing: (started, finished) })));
+                responder.send(Reply(is_proposal.then_some(Applied { stamp, effects, timing: (started, finished) })));
             }
             drop(permit);
         };
