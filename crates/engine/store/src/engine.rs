@@ -101,7 +101,7 @@ const WRITE_OUT_BYTES: usize = 4 << 20;
 /// The ledger and its storage. Owned by the apply thread.
 #[derive(Debug)]
 pub struct Engine {
-    ledger: Ledger,
+    ledger: Box<Ledger>,
     tracker: Tracker,
     position: Option<Position>,
     membership: Option<(Position, Bytes)>,

@@ -66,7 +66,7 @@ impl DataDirs {
 /// The recovered components, all at the same log position.
 #[derive(Debug)]
 pub(crate) struct RecoveredStore {
-    pub ledger: Ledger,
+    pub ledger: Box<Ledger>,
     pub tracker: Tracker,
     pub checkpoint: Checkpoint,
     /// The state database, or `None` if a new database must be written.
@@ -84,7 +84,7 @@ pub(crate) struct RecoveredStore {
 struct Base {
     /// The ledger built from this state. It is built only after this candidate is chosen, unless verifying the
     /// candidate already required the ledger.
-    ledger: Option<Ledger>,
+    ledger: Option<Box<Ledger>>,
     image: Image,
     checkpoint: Checkpoint,
     /// The database and the index runs that it references, if the state came from the database.

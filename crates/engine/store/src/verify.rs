@@ -360,7 +360,7 @@ fn check_ledger(report: &mut VerifyReport, file: &Path, ledger: &Ledger, checkpo
 }
 
 /// Verifies a copy of the state database. Returns its ledger and the index runs that it references.
-fn check_state(report: &mut VerifyReport, disk: &Disk, directory: &Path) -> Option<(Ledger, Vec<RunName>)> {
+fn check_state(report: &mut VerifyReport, disk: &Disk, directory: &Path) -> Option<(Box<Ledger>, Vec<RunName>)> {
     if !disk.exists(directory).unwrap_or(true) {
         return None;
     }

@@ -233,14 +233,16 @@ fn shipped(encoded: &[u8]) -> impl Iterator<Item = Result<Record, DecodeError>> 
 }
 
 /// Builds a ledger from a verified image, and frees the image's pages on the way.
-pub(crate) fn restore(image: &mut Image, from: &Path) -> Result<Ledger, StoreError> {
+///
+/// The ledger is boxed, because it has 17 KB of inline fields, and each move of it would use that much stack.
+pub(crate) fn restore(image: &mut Image, from: &Path) -> Result<Box<Ledger>, StoreError> {
     let seed = random_u128();
     let seed = HashSeed(seed as u64, (seed >> 64) as u64);
     if image.records().next().is_none() {
-        return Ok(Ledger::with_seed(seed));
+        return Ok(Box::new(Ledger::with_seed(seed)));
     }
     StoreError::check_level(stored_level(image.records()))?;
-    Ledger::restore_from(image, seed).map_err(|error| StoreError::corrupt(from, 0, error.to_string()))
+    Ledger::restore_from(image, seed).map(Box::new).map_err(|error| StoreError::corrupt(from, 0, error.to_string()))
 }
 
 fn malformed(reason: String) -> StoreError {
@@ -254,7 +256,7 @@ pub struct ReceivedSnapshot {
     path: PathBuf,
     checkpoint: Checkpoint,
     bytes: u64,
-    ledger: Ledger,
+    ledger: Box<Ledger>,
     tracker: Tracker,
     journal: File,
     journal_bytes: u64,
@@ -383,7 +385,7 @@ impl ReceivedSnapshot {
     }
 
     /// Renames the file into place as one of the node's snapshots, and returns its state.
-    pub(crate) fn adopt(self, snapshots: &Snapshots) -> Result<(Checkpoint, Ledger, Tracker), StoreError> {
+    pub(crate) fn adopt(self, snapshots: &Snapshots) -> Result<(Checkpoint, Box<Ledger>, Tracker), StoreError> {
         snapshots.adopt(&self.path, self.checkpoint.clone(), self.bytes)?;
         snapshots.shared.disk.remove_file(self.journal.path())?;
         Ok((self.checkpoint, self.ledger, self.tracker))
