@@ -1,6 +1,6 @@
 //! The variations with which counterparties send the same request.
 
-use super::support::{Trader, Venue};
+use super::support::{Trader, Venue, connect};
 
 const SESSIONS: &str = "session = [
     { comp_id = 'ANN', accounts = [1001] },
@@ -55,4 +55,22 @@ fn every_route_reports_a_short_sale() {
     ann.send("G|11=b|41=a|54=2|38=3|40=2|44=100").expect("9|434=2");
     ann.send("q|11=all|530=7|54=5").expect("r|531=0");
     ann.send("F|11=c|41=a|54=5").expect("8|150=4|54=5");
+}
+
+#[test]
+fn descriptive_groups_are_ignored_on_every_message() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.gateway(SESSIONS);
+    let groups =
+        "384=2|372=D|385=S|372=8|385=R|768=1|769=20270105-09:00:00|770=2|864=1|865=1|868=put|870=1|871=5|872=a";
+    let mut ann = Trader::new(connect(&gateway.address), "ANN");
+    ann.send(&format!("A|98=0|108=30|{groups}")).expect("A");
+    ann.send(&format!("D|11=a|{TERMS}|{groups}")).expect("8|150=0");
+    ann.send(&format!("G|11=b|41=a|38=2|40=2|44=10|{groups}")).expect("8|150=5");
+    ann.send(&format!("V|262=book|263=0|264=1|267=1|269=0|146=1|55=AAPL/USD|{groups}")).expect("W|262=book");
+    ann.send(&format!("q|11=all|530=7|{groups}")).expect("8|150=4");
+    ann.expect("r|531=7");
+    // Allocations and trading sessions would change the execution.
+    ann.send(&format!("D|11=c|{TERMS}|78=1|79=other|80=1")).expect("3|371=78");
+    ann.send(&format!("D|11=c|{TERMS}|386=1|336=late")).expect("3|371=386");
 }

@@ -43,13 +43,19 @@ const DESCRIPTIVE: &[RangeInclusive<u32>] = &[
     23..=23,
     114..=114,
     140..=140,
+    // The messages that a Logon announces: NoMsgTypes, RefMsgType, MsgDirection.
+    372..=372,
+    384..=385,
+    // TrdRegTimestamps.
+    768..=771,
     // Parties.
     447..=448,
     452..=453,
     523..=523,
     802..=803,
-    // The instrument, which Symbol identifies: its other ids, issuer, description, class and locale. A suffix, a
-    // maturity or a strike would name another instrument than Symbol alone, so those tags are rejected.
+    // The instrument, which Symbol identifies: its other ids, issuer, description, class, locale, events and
+    // attributes. A suffix, a maturity or a strike would name another instrument than Symbol alone, so those tags are
+    // rejected.
     22..=22,
     48..=48,
     106..=107,
@@ -60,6 +66,8 @@ const DESCRIPTIVE: &[RangeInclusive<u32>] = &[
     460..=461,
     470..=472,
     762..=762,
+    864..=868,
+    870..=872,
     // Regulatory tags of later versions: ManualOrderIndicator, CustDirectedOrder, ReceivedDeptID,
     // CustOrderHandlingInst, OrderHandlingInstSource, OrderOrigination, PartyRoleQualifier, OrderAttributes.
     1028..=1032,
