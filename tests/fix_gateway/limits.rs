@@ -27,3 +27,23 @@ fn a_misbehaving_session_does_not_affect_another() {
     fast.expect("5|58=rate limit exceeded");
     good.send(&order(1)).expect("8|150=0");
 }
+
+#[test]
+fn a_session_above_its_rate_limit_can_cancel() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.gateway("session = [{ comp_id = 'FAST', accounts = [1001], messages_per_second = 2 }]");
+    let mut fast = Trader::log_on(&gateway.address, "FAST");
+    let order = |id: u32| format!("D|11={id}|38=1|40=2|44=10|59=1");
+    fast.send(&order(1)).send(&order(2)).send(&order(3)).send("F|11=one|41=1").send("q|11=all|530=7");
+    // These exceed the burst of 20 cancellations, so the last ones are delayed.
+    let late = 0..22;
+    for number in late.clone() {
+        fast.send(&format!("F|11=late-{number}|41=1"));
+    }
+    for response in ["8|150=0", "8|150=0", "j|379=3|380=0", "8|150=4|11=one", "8|150=4|11=2", "r|531=7"] {
+        fast.expect(response);
+    }
+    for number in late {
+        fast.expect(&format!("9|11=late-{number}"));
+    }
+}

@@ -10,7 +10,7 @@ use tonic::{Code, Status};
 
 use super::{channel, grant, grant_all_roles};
 use crate::api::certificates::TestPki;
-use crate::api::node::{ANN, BOB, USD, buy, command, set_up, transfer};
+use crate::api::node::{ANN, BOB, USD, buy, cancel, command, set_up, transfer};
 
 fn assert_limit_exceeded(limit: &str, failure: &Status) {
     assert!(failure.code() == Code::ResourceExhausted && failure.message().contains(limit), "{failure}");
@@ -89,5 +89,43 @@ async fn rate_limit_does_not_stop_cancel_on_disconnect_renewals() {
     let query = pb::ListOrdersRequest { account_id: BOB, ..Default::default() };
     assert_eq!(node.queries().list_orders(query).await.expect("a list").into_inner().orders.len(), 1);
     drop(session);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn rate_limit_admits_cancellations_until_too_many_have_cancelled_nothing() {
+    let pki = TestPki::new();
+    let cluster = pki.with_access_control_and(1, |config| config.server.principal_commands_per_second = 30).await;
+    let node = cluster.only();
+    grant_all_roles(node).await;
+    set_up(node).await;
+    grant(node, "bob", pb::Role::Trader, Over::Everything(true)).await;
+    let bob = CommandServiceClient::new(channel(&pki, "bob", node));
+    let submit = async |commands: Vec<pb::Command>| {
+        let response = bob.clone().submit(pb::SubmitRequest { commands }).await?;
+        Ok::<_, Status>(response.into_inner().results)
+    };
+    let is_limited = async |commands| {
+        let failure = submit(commands).await.expect_err("the request is limited");
+        assert_limit_exceeded("commands per second for this principal", &failure);
+    };
+    // These orders use 100 seconds of quota.
+    let placed = submit((0..3_000).map(|_| buy(BOB, 1, 1)).collect()).await.expect("the first request");
+    let orders: Vec<_> = placed.iter().map(|result| result.order.expect("an order").order_id).collect();
+    let cancels = |orders: &[u64]| orders.iter().map(|order| cancel(BOB, *order)).collect::<Vec<_>>();
+    is_limited(vec![buy(BOB, 1, 1)]).await;
+    is_limited(vec![cancel(BOB, orders[0]), buy(BOB, 1, 1)]).await;
+
+    for part in orders[..2_000].chunks(1_000) {
+        let results = submit(cancels(part)).await.expect("cancellations are admitted");
+        assert!(results.iter().all(|result| result.rejection() == pb::Rejection::Unspecified));
+    }
+    let all = command(Body::MassCancel(pb::MassCancel { account_id: BOB, ..Default::default() }));
+    let result = bob.clone().execute(pb::ExecuteRequest { command: Some(all) }).await.expect("a mass cancel");
+    assert_eq!(result.into_inner().result.expect("a result").cancelled_count, 1_000);
+
+    submit(cancels(&orders[..100])).await.expect("a few late cancellations are admitted");
+    submit(cancels(&orders)).await.expect("this request exceeds their limit");
+    is_limited(cancels(&orders[..1])).await;
     cluster.stop().await;
 }

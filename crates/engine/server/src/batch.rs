@@ -5,13 +5,14 @@
 use bytes::Bytes;
 
 use crate::auth::authenticate::{Caller, Permission};
+use crate::auth::charge::Charge;
 use crate::auth::command_ids::SharedIds;
 use crate::auth::fine_prices::would_misread;
 use crate::errors::ApiError;
 use crate::limits::{LEG_AMOUNTS_MAX, UTC_OFFSETS_MAX};
 use crate::sequencer::Batch;
 use counterfoil_core::Command;
-use counterfoil_core::command::{Body, OrderRef, Scope, SetAccess, Transaction};
+use counterfoil_core::command::{Body, OrderRef, Scope, SetAccess};
 use counterfoil_core::event::Right;
 use counterfoil_core::history::Original;
 use counterfoil_core::rules::{RUNNING_CALENDARS_SINCE, SEPARATE_ISSUERS_SINCE};
@@ -21,9 +22,6 @@ use counterfoil_proto::convert::{Invalid, Reason, lifetime};
 use counterfoil_proto::keys::{as_text, is_session_id};
 use counterfoil_proto::text::hidden_characters;
 use counterfoil_proto::v1 as pb;
-
-/// The amount of a gateway session's data that counts as one command.
-const DATA_BYTES_PER_COMMAND: usize = 1_024;
 
 /// The data from a request that its response needs and that the commands' journal records do not contain.
 #[derive(Debug, Default)]
@@ -36,8 +34,8 @@ pub struct RequestMeta {
     pub by: PrincipalId,
     /// The fingerprint of each command. Empty if the caller has no principal id.
     pub fingerprints: Vec<u64>,
-    /// The number of commands that were charged to the caller's rate limit.
-    pub charged: usize,
+    /// What the caller's rate limit was charged before the commands ran.
+    pub charge: Charge,
 }
 
 /// The data about one command that its result needs.
@@ -143,13 +141,13 @@ pub fn session_batch(
         let message = format!("has {} items, at most {commands_max} are allowed", wire.len());
         return Err(Invalid::new("commands", Reason::TooMany, message).into());
     }
-    let (amounts, charged) =
-        wire.iter().fold((0, 0), |(amounts, charged), it| (amounts + leg_amounts(it), charged + rate_limit_cost(it)));
+    let amounts: usize = wire.iter().map(leg_amounts).sum();
     if amounts > LEG_AMOUNTS_MAX {
         let message = format!("has {amounts} leg amounts in total, at most {LEG_AMOUNTS_MAX} are allowed");
         return Err(Invalid::new("commands", Reason::TooMany, message).into());
     }
-    caller.take(charged)?;
+    let charge = Charge::of(&wire, caller);
+    charge.take(caller)?;
     let count = wire.len();
     let mut builder = BatchBuilder::new(caller, now, count);
     for (index, command) in wire.into_iter().enumerate() {
@@ -157,7 +155,7 @@ pub fn session_batch(
         let additions = Additions { request_hash: None, owner: terms.owner, lease };
         builder.admit(command, Position::InList { index, is_last: index + 1 == count }, additions)?;
     }
-    Ok(builder.finish(charged))
+    Ok(builder.finish(charge))
 }
 
 /// Validates the single command of an `Execute` request, or of the operation whose request has `request_hash`.
@@ -171,12 +169,12 @@ pub fn single(
     now: impl Fn() -> Option<Timestamp>,
 ) -> Result<(Batch, RequestMeta), ApiError> {
     let wire = wire.ok_or_else(|| Invalid::missing("command"))?;
-    let charged = rate_limit_cost(&wire);
+    let charge = Charge::of(std::slice::from_ref(&wire), caller);
     let mut builder = BatchBuilder::new(caller, now, 1);
     builder.admit(wire, Position::Only, Additions { request_hash, ..Additions::default() })?;
     // A batch is charged before its commands are validated, but a single command only if it is valid.
-    caller.take(charged)?;
-    Ok(builder.finish(charged))
+    charge.take(caller)?;
+    Ok(builder.finish(charge))
 }
 
 /// A command's position in its request.
@@ -268,9 +266,9 @@ impl<'a, N: Fn() -> Option<Timestamp>> BatchBuilder<'a, N> {
         Ok(())
     }
 
-    /// Returns the batch and the data for its response. `charged` is the request's cost to the caller's rate limit.
-    fn finish(self, charged: usize) -> (Batch, RequestMeta) {
-        (self.batch, RequestMeta { charged, ..self.meta })
+    /// Returns the batch and the data for its response.
+    fn finish(self, charge: Charge) -> (Batch, RequestMeta) {
+        (self.batch, RequestMeta { charge, ..self.meta })
     }
 }
 
@@ -352,15 +350,6 @@ fn leg_amounts(wire: &pb::Command) -> usize {
         Some(pb::command::Body::IncreaseTransaction(increase)) => increase.amounts.len(),
         Some(pb::command::Body::ReverseTransaction(reverse)) => reverse.amounts.len(),
         _ => 0,
-    }
-}
-
-/// Returns the number of commands that a command counts as. Each leg of a transaction costs as much as a transfer.
-fn rate_limit_cost(wire: &pb::Command) -> usize {
-    match &wire.body {
-        Some(pb::command::Body::Transaction(transaction)) => transaction.legs.len().clamp(1, Transaction::LEGS_MAX),
-        Some(pb::command::Body::UpdateGatewaySession(update)) => 1 + update.data.len() / DATA_BYTES_PER_COMMAND,
-        _ => 1,
     }
 }
 

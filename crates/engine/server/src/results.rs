@@ -12,6 +12,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use crate::auth::authenticate::Caller;
+use crate::auth::charge::Usage;
 use crate::auth::redact::redact_result;
 use crate::batch::{CommandMeta, NamedOrder, RequestMeta};
 use crate::counters::{CommandOutcome, RequestCounters};
@@ -78,7 +79,7 @@ impl ResponseBuilder {
             if late.is_empty() { Vec::new() } else { Box::pin(self.endings(late)).await? }.into_iter().peekable();
         let mut results = ResultWriter::new(&head, meta.commands.len());
         let mut run = self.request_counters.run(meta.by, meta.commands.len());
-        let mut cost = meta.commands.len();
+        let mut usage = Usage { legs: meta.commands.len(), effective: 0 };
         let mut commands = meta.commands.into_iter().enumerate();
         for part in parts {
             let effects = &part.applied.effects;
@@ -93,7 +94,9 @@ impl ResponseBuilder {
                     }
                     let refused = summary.rejection.map_or(CommandOutcome::Accepted, CommandOutcome::Rejected);
                     run.add(kind, if duplicate { CommandOutcome::Duplicate } else { refused });
-                    cost += summary.leg_amounts.len().saturating_sub(1);
+                    usage.legs += summary.leg_amounts.len().saturating_sub(1);
+                    usage.effective +=
+                        usize::from(!duplicate && summary.rejection.is_none() && summary.cancelled_count != Some(0));
                     if needs_redaction {
                         // The sender of a transfer must not learn the recipient's balance without permission.
                         summary.balances.retain(|balance| caller.reads(balance.account));
@@ -122,11 +125,7 @@ impl ResponseBuilder {
                 }
             }
         }
-        // Each leg counts toward the rate limit, but the number of legs of a capture, an increase, a void or a reversal
-        // is known only from its result. Charge the difference now.
-        if cost > meta.charged {
-            caller.charge(cost - meta.charged);
-        }
+        meta.charge.settle(caller, usage);
         Ok(results.finish())
     }
 

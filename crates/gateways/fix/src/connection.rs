@@ -236,7 +236,7 @@ impl<A: Application> Connection<A> {
     fn can_accept(&self) -> bool {
         let has_room = self.application.in_flight().is_none_or(|(count, _)| count < IN_FLIGHT_MAX);
         let is_open = matches!(self.session.stage(), Stage::Active | Stage::LogoutSent);
-        self.can_send() && has_room && is_open && !self.store.is_upgrade_due()
+        self.can_send() && has_room && is_open && !self.rate_limit.is_paused() && !self.store.is_upgrade_due()
     }
 
     /// Does all the work that is possible now. Returns whether the input is exhausted.
@@ -287,13 +287,14 @@ impl<A: Application> Connection<A> {
     async fn process_input(&mut self) -> Result<bool, Error> {
         let started = Instant::now();
         while self.can_accept() && started.elapsed() < INPUT_TIME_MAX {
-            let (request, admission) = match self.session.next_queued() {
-                Some(request) => (Some(request), self.rate_limit.admit()),
+            let request = match self.session.next_queued() {
+                Some(request) => Some(request),
                 None => match decode(&mut self.input) {
                     Frame::Incomplete => return Ok(true),
-                    frame => (self.receive(frame), self.rate_limit.admit()),
+                    frame => self.receive(frame),
                 },
             };
+            let admission = self.rate_limit.admit(request.as_ref().map(Message::msg_type));
             if self.apply_reset() {
                 self.checkpoint(false).await?;
             }

@@ -1,9 +1,15 @@
 //! A session's message rate limit: a token bucket that holds one second of messages.
+//!
+//! Cancellations have a larger bucket of their own, and are never rejected. When it is empty, the session stops reading
+//! until it has refilled.
 
 use tokio::time::Instant;
 
 /// A session is logged out when [`RateLimit::excess`] exceeds this multiple of its per-second limit.
 const EXCESS_SECONDS_MAX: f64 = 10.0;
+
+/// The size of the cancellations' bucket, as a multiple of the per-second limit.
+const CANCEL_BURST_SECONDS: f64 = 10.0;
 
 /// The treatment of one message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -19,13 +25,16 @@ pub struct RateLimit {
     tokens: f64,
     /// The number of recently throttled messages. It decays at the rate of the limit.
     excess: f64,
+    cancel_tokens: f64,
     refilled_at: Instant,
 }
 
 impl RateLimit {
     /// Creates a limit. A rate of 0 accepts every message.
     pub fn new(per_second: u32) -> Self {
-        Self { per_second: per_second.into(), tokens: per_second.into(), excess: 0.0, refilled_at: Instant::now() }
+        let per_second = f64::from(per_second);
+        let cancel_tokens = per_second * CANCEL_BURST_SECONDS;
+        Self { per_second, tokens: per_second, excess: 0.0, cancel_tokens, refilled_at: Instant::now() }
     }
 
     /// Adds the tokens for the time since the last call. While the gateway is not reading, the bucket can grow beyond
@@ -36,10 +45,22 @@ impl RateLimit {
         let size = if was_reading { self.per_second } else { self.per_second * EXCESS_SECONDS_MAX };
         self.tokens = (self.tokens + earned).min(size.max(self.tokens));
         self.excess = (self.excess - earned).max(0.0);
+        self.cancel_tokens = (self.cancel_tokens + earned).min(self.per_second * CANCEL_BURST_SECONDS);
     }
 
-    pub fn admit(&mut self) -> Admission {
+    /// Returns whether the session must stop reading, because it has sent too many cancellations.
+    pub fn is_paused(&self) -> bool {
+        self.cancel_tokens < 0.0
+    }
+
+    /// Charges a message. `msg_type` is `None` unless the message is a request to the application.
+    pub fn admit(&mut self, msg_type: Option<&str>) -> Admission {
         if self.per_second == 0.0 {
+            return Admission::Accept;
+        }
+        // OrderCancelRequest and OrderMassCancelRequest.
+        if matches!(msg_type, Some("F" | "q")) {
+            self.cancel_tokens -= 1.0;
             return Admission::Accept;
         }
         if self.tokens >= 1.0 {
@@ -61,8 +82,25 @@ mod tests {
         for (was_reading, burst) in [(true, 10), (false, 30), (true, 10)] {
             tokio::time::advance(std::time::Duration::from_secs(3)).await;
             limit.refill(was_reading);
-            assert_eq!((0..).find(|_| limit.admit() != Admission::Accept), Some(burst));
+            assert_eq!((0..).find(|_| limit.admit(None) != Admission::Accept), Some(burst));
         }
-        assert_eq!((1..).find(|_| limit.admit() == Admission::LogOut), Some(100));
+        assert_eq!((1..).find(|_| limit.admit(None) == Admission::LogOut), Some(100));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn cancellations_pause_the_session_instead_of_being_rejected() {
+        let mut limit = RateLimit::new(10);
+        assert_eq!((0..).find(|_| limit.admit(Some("D")) == Admission::Throttle), Some(10));
+        for (seconds, burst) in [(0, 101), (1, 10), (3_600, 101)] {
+            tokio::time::advance(std::time::Duration::from_secs(seconds)).await;
+            limit.refill(true);
+            let mut accepted = 0;
+            while !limit.is_paused() {
+                assert_eq!(limit.admit(Some(["F", "q"][accepted % 2])), Admission::Accept);
+                accepted += 1;
+            }
+            assert_eq!(accepted, burst);
+        }
+        assert_eq!(limit.admit(Some("D")), Admission::Accept, "cancellations do not use the orders' allowance");
     }
 }

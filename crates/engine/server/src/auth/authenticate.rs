@@ -298,6 +298,12 @@ impl Caller {
         self.quota.as_ref().map_or(Ok(()), |quota| quota.take(commands))
     }
 
+    /// Returns the quota that the caller's requests are charged to.
+    #[must_use]
+    pub const fn quota(&self) -> Option<&Arc<Quota>> {
+        self.quota.as_ref()
+    }
+
     /// Charges one read to the caller's rate limit.
     ///
     /// # Errors

@@ -2,12 +2,13 @@
 //!
 //! [`authenticate`] identifies the caller. `permissions` lists the permission that each request requires, and
 //! `crate::authorized` checks it. `redact` removes what the caller may not read from responses. [`quota`] limits each
-//! principal's load. `audit` records actions that are not commands.
+//! principal's load, and [`charge`] prices its commands. `audit` records actions that are not commands.
 //! [`freshness`] makes these decisions hold on a node that lags.
 //! [`ticket`] issues and verifies stream tickets.
 
 pub(crate) mod audit;
 pub mod authenticate;
+pub mod charge;
 pub mod command_ids;
 pub mod fine_prices;
 pub mod freshness;

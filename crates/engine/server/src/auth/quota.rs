@@ -15,6 +15,10 @@ use counterfoil_machine::Instant;
 /// The number of tracked principals above which idle ones are evicted.
 const IDLE_MAX: usize = 4_096;
 
+/// A principal may be this far ahead of its rate of cancellations that cancel nothing. A client that restarts often
+/// cancels many orders that have already ended.
+const FUTILE_CANCELS_DEBT_MAX: Duration = Duration::from_secs(10);
+
 /// The quotas of all principals.
 #[derive(Debug, Default)]
 pub struct Quotas {
@@ -28,6 +32,8 @@ pub struct Quota {
     calls: Arc<Semaphore>,
     streams: Arc<Semaphore>,
     commands: Rate,
+    /// The cancellations that cancelled nothing. The others are bounded by the principal's orders.
+    futile_cancels: Rate,
     reads: Rate,
 }
 
@@ -78,6 +84,7 @@ impl Quota {
             calls: permits(config.calls),
             streams: permits(config.streams),
             commands: Rate::new(config.commands_per_second),
+            futile_cancels: Rate::new(config.commands_per_second),
             reads: Rate::new(config.reads_per_second),
         }
     }
@@ -111,6 +118,17 @@ impl Quota {
         self.commands.charge(commands, Duration::MAX);
     }
 
+    /// Returns whether cancellations are exempt from the rate limit of commands.
+    #[must_use]
+    pub fn exempts_cancels(&self) -> bool {
+        self.futile_cancels.owed() <= FUTILE_CANCELS_DEBT_MAX
+    }
+
+    /// Charges exempt cancellations that cancelled nothing.
+    pub fn charge_futile_cancels(&self, commands: usize) {
+        self.futile_cancels.charge(commands, Duration::MAX);
+    }
+
     /// Returns the time until the rate limit admits more commands.
     #[must_use]
     pub fn command_rate_delay(&self) -> Duration {
@@ -126,7 +144,7 @@ impl Quota {
     }
 
     fn owes(&self) -> bool {
-        !(self.commands.owed().is_zero() && self.reads.owed().is_zero())
+        [&self.commands, &self.futile_cancels, &self.reads].iter().any(|rate| !rate.owed().is_zero())
     }
 }
 
