@@ -1,6 +1,7 @@
 //! Authorization by certificate. Tries every RPC and every kind of command with every role on every kind of scope, and
 //! compares the result with the table in docs/operations/security.md.
 
+mod anonymous;
 mod denials;
 mod figures;
 mod lagging;

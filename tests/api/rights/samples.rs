@@ -11,6 +11,7 @@ use crate::api::production::{CART, GLUE, PLANT, SHELF, SUPPLIER, WHEEL, WORKS, Y
 use crate::api::venue::report;
 
 /// The ids of the objects that the samples refer to.
+#[derive(Default)]
 pub struct Objects {
     pub order: u64,
     /// A book trade in which Ann bought.

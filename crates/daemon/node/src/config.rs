@@ -442,6 +442,7 @@ impl Config {
                 "requires TLS for authentication: set the keys in [tls]".to_owned()
             })?;
         }
+        self.check_anonymous_principal()?;
         self.backup.check()?;
         self.archive.check(&self.backup)?;
         self.telemetry.check()?;

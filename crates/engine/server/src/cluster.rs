@@ -396,6 +396,13 @@ impl Cluster {
         &self,
         request: Request<pb::GetStatusRequest>,
     ) -> Result<Response<pb::GetStatusResponse>, Status> {
+        // The clients check the levels before they send a newer field. The rest of the status is not public.
+        if Caller::of(&request).is_ok_and(|caller| caller.is_anonymous_tls()) {
+            let feature_level = self.replica.principals().access_policy().level;
+            let levels =
+                pb::GetStatusResponse { feature_level, feature_level_known: LEVEL_NEWEST, ..Default::default() };
+            return Ok(Response::new(levels));
+        }
         if let Some(response) = self.forwarder.relay(&request).await {
             return response;
         }

@@ -335,6 +335,7 @@ impl Service {
             is_strict: config.strict_authorization,
             has_strict_command_ids: config.strict_command_ids,
             has_strict_currencies: config.strict_currencies,
+            anonymous_principal: config.anonymous_principal,
         };
         let access = AccessLayer::new(AccessParts {
             cluster,

@@ -30,6 +30,8 @@ pub struct ServerConfig {
     pub strict_command_ids: bool,
     /// Whether a new currency requires decimal places, unless ISO 4217 gives it none.
     pub strict_currencies: bool,
+    /// The principal as which a caller without a credential reads market data.
+    pub anonymous_principal: Option<counterfoil_core::types::PrincipalName>,
     /// How long a read waits for the node to apply the requested sequence.
     pub read_timeout: Duration,
     /// How long a linearizable read waits for a leader, for example during a failover. It is short enough that a client
@@ -123,6 +125,7 @@ impl Default for ServerConfig {
             strict_authorization: false,
             strict_command_ids: false,
             strict_currencies: false,
+            anonymous_principal: None,
             request_bytes_max: 4 << 20,
             response_bytes_max: 64 << 20,
             batch_commands_max: 8_190,

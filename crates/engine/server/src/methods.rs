@@ -33,6 +33,18 @@ pub enum Kind {
 /// An RPC's path, purpose and kind.
 pub type Rpc = (&'static str, Purpose, Kind);
 
+/// Returns whether an RPC serves market data, or what a client needs to interpret it. A caller without a credential can
+/// make no other call, whatever roles `server.anonymous_principal` has.
+#[must_use]
+pub fn is_public(path: &str) -> bool {
+    match path.strip_prefix("/counterfoil.v1.").and_then(|name| name.split_once('/')) {
+        Some(("MarketDataService", method)) => method != "StreamExecutions",
+        Some(("QueryService", "GetAsset" | "ListAssets" | "GetMarket" | "ListMarkets" | "ListTrades"))
+        | Some(("ClusterService", "GetStatus")) => true,
+        _ => false,
+    }
+}
+
 /// Every RPC of the client port, with the most frequent first.
 pub const RPCS: &[Rpc] = &[
     ("/counterfoil.v1.CommandService/Execute", Purpose::Command, Kind::Call),

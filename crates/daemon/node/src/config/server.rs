@@ -1,6 +1,9 @@
 //! The `[server]` section: the limits of the client API.
 
+use counterfoil_core::types::PrincipalName;
 use serde::{Deserialize, Serialize};
+
+use super::{Config, ConfigError, require};
 
 /// The limits of the client API.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
@@ -37,6 +40,8 @@ pub struct ServerConfig {
     pub strict_command_ids: bool,
     /// Whether a new currency requires decimal places, unless ISO 4217 gives it none.
     pub strict_currencies: bool,
+    /// The principal as which a caller without a credential reads market data. Empty denies such callers.
+    pub anonymous_principal: String,
 }
 
 impl Default for ServerConfig {
@@ -57,6 +62,27 @@ impl Default for ServerConfig {
             strict_authorization: false,
             strict_command_ids: false,
             strict_currencies: false,
+            anonymous_principal: String::new(),
         }
+    }
+}
+
+impl Config {
+    /// Checks `server.anonymous_principal`.
+    pub(super) fn check_anonymous_principal(&self) -> Result<(), ConfigError> {
+        const KEY: &str = "server.anonymous_principal";
+        let name = &self.server.anonymous_principal;
+        if name.is_empty() {
+            return Ok(());
+        }
+        require(PrincipalName::new(name).is_some(), KEY, || format!("{name:?} is not a valid principal name"))?;
+        require(self.tls.is_on() && self.tls.admit_tokens, KEY, || {
+            "requires TLS, and tls.admit_tokens so that clients can connect without a certificate".to_owned()
+        })?;
+        require(self.server.principal_streams > 0 && self.server.principal_reads_per_second > 0, KEY, || {
+            "requires server.principal_streams and server.principal_reads_per_second, so that anonymous callers \
+             cannot starve the others"
+                .to_owned()
+        })
     }
 }

@@ -44,6 +44,7 @@ pub fn server_config(config: &Config, open_files: usize) -> ServerConfig {
         strict_authorization: server.strict_authorization,
         strict_command_ids: server.strict_command_ids,
         strict_currencies: server.strict_currencies,
+        anonymous_principal: counterfoil_core::types::PrincipalName::new(&server.anonymous_principal),
         forward: server::limits::ForwardConfig {
             connect_timeout: config.raft.replication().connect_timeout,
             ..defaults.forward.clone()

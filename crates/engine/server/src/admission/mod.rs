@@ -41,6 +41,7 @@ use crate::ledger_id::LedgerId;
 use crate::limits::{QUOTA_PAUSE, ServerConfig};
 use crate::load::Load;
 use crate::metadata::{CALLER_ADDRESS_METADATA, FORWARDED_METADATA};
+use crate::methods::is_public;
 use crate::slow_reader::SlowReaderWatchdog;
 use crate::trace::{OpenSpan, Tracer};
 use counterfoil_machine::Instant;
@@ -305,11 +306,14 @@ impl Gate {
     /// is known even if it does not have the permission, and whether the request passed both checks.
     fn authorize(
         &self,
-        &(_, purpose, _): &Rpc,
+        &(path, purpose, _): &Rpc,
         headers: &http::HeaderMap,
         link: &Link,
     ) -> (Result<Caller, ApiError>, Result<(), ApiError>) {
-        let caller = Caller::identify(headers, &link.peer, &self.authenticator);
+        let mut caller = Caller::identify(headers, &link.peer, &self.authenticator);
+        if let Some(principal) = self.authenticator.anonymous_principal.filter(|_| is_public(path)) {
+            caller = caller.map(|caller| caller.or_anonymous_principal(principal));
+        }
         let verdict = match &caller {
             Err(api_error) => Err(api_error.clone()),
             Ok(_) if purpose == Purpose::ReadStatus && is_member(link) => Ok(()),

@@ -45,6 +45,8 @@ pub struct Authenticator {
     pub has_strict_command_ids: bool,
     /// Whether `server.strict_currencies` applies.
     pub has_strict_currencies: bool,
+    /// The principal as which a caller without a credential reads market data.
+    pub anonymous_principal: Option<PrincipalName>,
 }
 
 /// The sender of a request.
@@ -83,6 +85,8 @@ enum Credential {
     /// The assertion of a forwarding node, which has verified a certificate. Nodes of older releases also forward token
     /// holders this way, without the token's id.
     ForwardedByNode,
+    /// None: the caller acts as the anonymous principal.
+    Anonymous,
 }
 
 /// The permission that a request requires, in addition to what its commands require.
@@ -120,7 +124,7 @@ impl Caller {
     /// Returns [`ApiError::Unauthenticated`] if the request has a token that is invalid or was sent without TLS, or if
     /// its `Authorization` header is malformed while access control is enabled. Also fails for an unknown API level.
     pub fn identify(headers: &http::HeaderMap, peer: &Peer, authenticator: &Authenticator) -> Result<Self, ApiError> {
-        let Authenticator { principals, tickets, is_strict, has_strict_command_ids, has_strict_currencies } =
+        let Authenticator { principals, tickets, is_strict, has_strict_command_ids, has_strict_currencies, .. } =
             authenticator;
         let identity = peer.identity();
         let identity_claim = if let Some(token) = bearer(headers) {
@@ -169,6 +173,19 @@ impl Caller {
             within: None,
         };
         caller.check_authorization_header().map(|()| caller)
+    }
+
+    /// Lets a caller without a credential act as `principal`. Any other caller stays as it is.
+    #[must_use]
+    pub fn or_anonymous_principal(self, principal: PrincipalName) -> Self {
+        let identity_claim = Some(Identity { name: principal, credential: Credential::Anonymous });
+        if self.is_anonymous_tls { Self { identity_claim, ..self } } else { self }
+    }
+
+    /// Returns whether the caller connected over TLS without a certificate or a token.
+    #[must_use]
+    pub const fn is_anonymous_tls(&self) -> bool {
+        self.is_anonymous_tls
     }
 
     /// Refuses a malformed `Authorization` header, because the request would otherwise run with the roles of the client
@@ -237,11 +254,11 @@ impl Caller {
     }
 
     /// Returns whether a change of access control (roles, tokens, or enabling it) can affect the caller. That is so
-    /// only for a caller with a credential. Without TLS, no caller can enable access control or present a token. With
-    /// TLS, a caller without a credential is always denied, and a node is always allowed.
+    /// only for a caller with a credential or a principal. Without TLS, no caller can enable access control or present
+    /// a token. With TLS, any other caller is always denied, and a node is always allowed.
     #[must_use]
     pub const fn is_subject_to_access_changes(&self) -> bool {
-        self.has_credential
+        self.has_credential || self.identity_claim.is_some()
     }
 
     /// Returns the caller that the admission layer authenticated.
@@ -393,7 +410,8 @@ impl Caller {
         if permission == Permission::Nothing || self.is_node {
             return self.check_token();
         }
-        if self.is_anonymous_tls {
+        // Without access control, the anonymous principal's roles would not limit what it reads.
+        if self.is_anonymous_tls && !(self.identity_claim.is_some() && self.access_policy().enforced) {
             return Err(ApiError::Unauthenticated(CREDENTIAL_REQUIRED));
         }
         if !self.access_policy().enforced {
@@ -490,7 +508,7 @@ impl Identity {
     /// Returns how long the credential remains valid, capped at `EXPIRY_CHECK_INTERVAL_MAX`, or `None` if it never expires.
     fn left(self, principals: &Principals) -> Option<Duration> {
         let until = match self.credential {
-            Credential::ForwardedByNode => return None,
+            Credential::ForwardedByNode | Credential::Anonymous => return None,
             Credential::Certificate(until) => Duration::from_secs(until),
             Credential::Token(id) => match principals.token(id) {
                 None => Duration::ZERO,
