@@ -117,6 +117,7 @@ CASES: dict[str, Case] = {
     "StreamBook": {"market_id": QUIET_MARKET},
     "StreamOrderBook": {"market_id": QUIET_MARKET},
     "StreamTrades": lambda node: {"market_id": MARKET, "from_sequence": state.new_trade(node)},
+    "StreamExecutions": lambda node: {"account_id": ANN, "from_sequence": state.new_trade(node)},
     "StreamStatistics": {"market_id": MARKET},
     "StreamCandles": {"market_id": QUIET_MARKET, "interval_seconds": 86_400},
     # Production

@@ -56,7 +56,7 @@ async fn quiet_streams_leave_a_hung_node_without_losing_events() {
     let next = node.accept(account(100, false)).await.position.expect("a position").sequence;
     let mut records = client().watch(next, None);
     records.next().await.expect("the last record");
-    let mut book = client().feed(api::StreamBookRequest { market_id: MARKET });
+    let mut book = client().feed(api::StreamBookRequest { market_id: MARKET, depth: 0 });
     book.next().await.expect("a snapshot");
     // This stream starts at the next event, and breaks before it delivers its first trade.
     let mut trades = client().feed(api::StreamTradesRequest { market_id: MARKET, from_sequence: 0 });

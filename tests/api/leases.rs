@@ -174,7 +174,8 @@ async fn idle_sessions_and_streams_follow_the_successor_of_a_hung_leader() {
         session.receiver.next().await.expect("a response");
         sessions.push(session);
     }
-    let (mut records, mut book) = (client().watch(0, None), client().feed(pb::StreamBookRequest { market_id: MARKET }));
+    let (mut records, mut book) =
+        (client().watch(0, None), client().feed(pb::StreamBookRequest { market_id: MARKET, depth: 0 }));
     records.connect().await.expect("a stream");
     book.next().await.expect("a snapshot");
 

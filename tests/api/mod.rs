@@ -74,4 +74,5 @@ mod stock_value;
 mod stops;
 mod streams;
 mod supply;
+mod trader_feeds;
 mod venue;

@@ -86,7 +86,7 @@ async fn open_every_stream(node: &TestNode) -> [BoxFuture<'static, Code>; 7] {
     let (mut market, market_id) = (node.market(), MARKET);
     [
         end_of(node.events().watch(NEW_EVENTS).await),
-        end_of(market.stream_book(pb::StreamBookRequest { market_id }).await),
+        end_of(market.stream_book(pb::StreamBookRequest { market_id, depth: 0 }).await),
         end_of(market.stream_order_book(pb::StreamOrderBookRequest { market_id }).await),
         end_of(market.stream_trades(pb::StreamTradesRequest { market_id, from_sequence: 0 }).await),
         end_of(market.stream_statistics(pb::StreamStatisticsRequest { market_id }).await),

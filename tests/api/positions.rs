@@ -166,8 +166,12 @@ async fn statements_show_each_kind_of_trade_entry_with_its_fee() {
 async fn book_and_trade_streams_follow_cancellations_and_corrections() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
-    let mut book =
-        node.market().stream_book(pb::StreamBookRequest { market_id: MARKET }).await.expect("a stream").into_inner();
+    let mut book = node
+        .market()
+        .stream_book(pb::StreamBookRequest { market_id: MARKET, depth: 0 })
+        .await
+        .expect("a stream")
+        .into_inner();
     let [first, second, third, reported, correction] = revised_trades(node).await;
     for trade_id in [reported, second, correction] {
         node.accept(cancel(trade_id)).await;

@@ -84,11 +84,16 @@ async fn every_rpc(channel: &Channel, objects: &Objects) -> BTreeMap<String, boo
     let mut access = pb::access_service_client::AccessServiceClient::new(of());
     counterfoil::proto::access_calls!(walk access, objects, found);
     let market_id = MARKET;
-    found.insert("StreamBook".to_owned(), allowed(books.stream_book(pb::StreamBookRequest { market_id }).await));
+    found.insert(
+        "StreamBook".to_owned(),
+        allowed(books.stream_book(pb::StreamBookRequest { market_id, depth: 0 }).await),
+    );
     let asked = pb::StreamOrderBookRequest { market_id };
     found.insert("StreamOrderBook".to_owned(), allowed(books.stream_order_book(asked).await));
     let asked = pb::StreamTradesRequest { market_id, from_sequence: 1 };
     found.insert("StreamTrades".to_owned(), allowed(books.stream_trades(asked).await));
+    let asked = pb::StreamExecutionsRequest { account_id: ANN, from_sequence: 1 };
+    found.insert("StreamExecutions".to_owned(), allowed(books.stream_executions(asked).await));
     let asked = pb::StreamStatisticsRequest { market_id };
     found.insert("StreamStatistics".to_owned(), allowed(books.stream_statistics(asked).await));
     let asked = pb::StreamCandlesRequest { market_id, interval_seconds: 60, from_time: 0, utc_days: false };

@@ -150,7 +150,7 @@ async fn the_book_can_be_rebuilt_from_its_stream() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     trade(node, 10).await;
-    let query = pb::StreamBookRequest { market_id: MARKET };
+    let query = pb::StreamBookRequest { market_id: MARKET, depth: 0 };
     let mut stream = node.market().stream_book(query).await.expect("a stream").into_inner();
     let Some(Update::Snapshot(snapshot)) = stream.next().await.expect("a first message").expect("no error").update
     else {

@@ -134,6 +134,39 @@ def test_a_reported_trade_is_confirmed_and_corrected(cluster: DevCluster, market
     asyncio.run(run())
 
 
+def test_executions_have_the_clients_keys_and_can_be_resumed(client: Client, market: int) -> None:
+    stream = client.watch_executions(account_id=BUYER).subscribe()
+    client.execute(m.NewOrder(account_id=BUYER, market_id=market, side=m.Side.BUY, quantity=2, limit_price=10), key="bid")
+    client.execute(m.NewOrder(account_id=SELLER, market_id=market, side=m.Side.SELL, quantity="1.5", limit_price=9))
+    client.execute(m.MassCancel(account_id=BUYER, market_id=market))
+    accepted = next(iter(stream))
+    assert (accepted.kind, accepted.price, accepted.open) == (m.ExecutionKind.ACCEPTED, 10, 2)
+    resumed = client.watch_executions(account_id=BUYER, from_sequence=stream.next_sequence, timeline=stream.timeline)
+    filled, ended = itertools.islice(resumed, 2)
+    assert (filled.fill, filled.open) == (next(client.list_fills(account_id=BUYER, market_id=market)), Decimal("0.5"))
+    assert (ended.end_reason, ended.open) == (m.CancelReason.MASS_CANCEL, 0)
+    assert {each.client_order_key for each in (accepted, filled, ended)} == {"bid"}
+
+
+@pytest.mark.filterwarnings("error:wrong checksum")
+def test_a_book_with_a_depth_verifies_its_checksums(client: Client, market: int) -> None:
+    def bid(price: int) -> m.CommandResult:
+        return client.execute(m.NewOrder(account_id=BUYER, market_id=market, side=m.Side.BUY, quantity=1, limit_price=price))
+
+    for price in range(1, 14):
+        bid(price)
+    books = client.watch_book(market_id=market, depth=11)
+    assert [level.price for level in next(books).bids] == list(range(13, 2, -1))
+    time = bid(14).time
+    book = next(books)
+    assert ([int(level.price) for level in book.bids], book.time) == (list(range(14, 3, -1)), time)
+    book._units[0][1400] += 1
+    bid(15)
+    with pytest.warns(UserWarning, match="wrong checksum"):
+        assert next(books) is not book
+    client.execute(m.CancelMarketOrders(market_id=market))
+
+
 def test_market_data_follows_corrections_and_cancellations(cluster: DevCluster, client: Client, market: int) -> None:
     first = trade(client, market, "10")
     books = client.watch_book(market_id=market)

@@ -19,7 +19,7 @@ HERE = Path(__file__).resolve().parent
 PROTO = HERE.parents[2] / "proto"
 
 # Messages that the streaming methods use.
-STREAMED = ["Record", "EventFilter", "BookLevel", "BookOrder"]
+STREAMED = ["Record", "EventFilter", "BookLevel", "BookOrder", "Execution"]
 
 
 def run_protoc(includes: list[Path], files: list[str], *arguments: str) -> None:

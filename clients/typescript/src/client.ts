@@ -7,7 +7,7 @@ import { type RequestError, withCommands } from "./errors.js";
 import type { Calls, CommandInput, CommandResult, Streams } from "./generated/api.js";
 import type { METHODS } from "./generated/schema.js";
 import { call } from "./http.js";
-import type { CallOptions, ClientOptions, StreamOptions } from "./options.js";
+import type { BookOptions, CallOptions, ClientOptions, StreamOptions } from "./options.js";
 import { Session } from "./session.js";
 import { Subscriber, stoppable } from "./streams.js";
 
@@ -84,18 +84,19 @@ export class Client {
   }
 
   /** Maintains a market's order book, and yields the same object after the snapshot and after each change. */
-  book(marketId: number | string, options: CallOptions = {}): AsyncGenerator<OrderBook, void> {
+  book(marketId: number | string, options: BookOptions = {}): AsyncGenerator<OrderBook, void> {
     return stoppable((stop) => this.#book(marketId, options, stop));
   }
 
-  async *#book(marketId: number | string, options: CallOptions, stop: AbortSignal): AsyncGenerator<OrderBook, void> {
+  async *#book(marketId: number | string, options: BookOptions, stop: AbortSignal): AsyncGenerator<OrderBook, void> {
     const book = new OrderBook();
     const onRetry = (error: RequestError): void => {
       book.interrupt();
       options.onRetry?.(error);
     };
+    const request = { marketId, depth: options.depth };
     try {
-      for await (const message of this.#subscriber.stream("StreamBook", { marketId }, { ...options, onRetry }, stop)) {
+      for await (const message of this.#subscriber.stream("StreamBook", request, { ...options, onRetry }, stop)) {
         if (book.apply(message)) yield book;
       }
     } finally {

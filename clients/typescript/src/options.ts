@@ -11,7 +11,7 @@ export interface CallOptions {
   signal?: AbortSignal;
 }
 
-/** The timeline options apply to `Watch` and `StreamTrades`. */
+/** The timeline options apply to `Watch`, `StreamTrades` and `StreamExecutions`. */
 export interface StreamOptions extends CallOptions {
   /** Called when a node has accepted the subscription, also after a reconnect. The stream misses no later event. */
   onLive?: () => void;
@@ -40,4 +40,9 @@ export interface ClientOptions extends Omit<CallOptions, "signal"> {
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
   /** Replaces `new WebSocket(url)`. */
   createWebSocket?: (url: string) => WebSocket;
+}
+
+export interface BookOptions extends CallOptions {
+  /** The number of levels per side, up to 1,000. Each update's checksum is then verified. By default, all levels. */
+  depth?: number;
 }

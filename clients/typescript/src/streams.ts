@@ -71,7 +71,7 @@ export class Subscriber {
   }
 
   #cursor(name: keyof Streams, request: object, options: CallOptions): Cursor {
-    if (name === "Watch" || name === "StreamTrades") return sequenceCursor(request);
+    if (name === "Watch" || name === "StreamTrades" || name === "StreamExecutions") return sequenceCursor(request);
     if (name === "StreamCandles") {
       return new CandleCursor(request, (query) => http.call(this.#cluster, "ListCandles", query, options));
     }

@@ -63,6 +63,27 @@ test("a rejection has its figures", async () => {
   assert.deepEqual([figures.accountId, figures.required, figures.available], [1002n, 99_999n, 10_000n]);
 });
 
+test("a book with a depth verifies its checksums, and executions have the client's key", async () => {
+  const { position } = await client.execute({ key: "best-bid", ...order("BUY", 3n, 90n) });
+  await client.submit([order("BUY", 1n, 80n), order("SELL", 2n, 300n)]);
+  const books = client.book(1, { depth: 1 });
+  const { value: book } = await books.next();
+  assert.deepEqual([book.bids.length, book.bids[0].price, book.asks.length], [1, 90n, 1]);
+  const { time } = await client.execute({ massCancel: { accountId: 1001n } });
+  await books.next();
+  assert.deepEqual([book.bids, book.time], [[], time]);
+  book.asks[0].quantity += 1n;
+  await client.execute(order("BUY", 1n, 70n));
+  await assert.rejects(books.next(), /wrong checksum/);
+
+  const request = { accountId: 1001n, fromSequence: position.sequence };
+  const stream = client.stream("StreamExecutions", request);
+  const [accepted] = (await stream.next()).value.executions;
+  assert.deepEqual([accepted.kind, accepted.clientOrderKey, accepted.open], ["ACCEPTED", "best-bid", 3n]);
+  await stream.return();
+  await client.execute({ cancelMarketOrders: { marketId: 1 } });
+});
+
 test("an operator cancels all orders of a market", async () => {
   await client.submit([order("SELL", 1n, 200n), order("BUY", 1n, 100n)]);
   const { cancelledCount } = await client.execute({ cancelMarketOrders: { marketId: "AAPL/USD" } });

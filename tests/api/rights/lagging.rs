@@ -138,7 +138,9 @@ impl User {
                 AccessServiceClient::new(channel).list_audit_trail(request).await.map(drop)
             }
             Probe::Watch => self.watch(vec![ANN]).await.map(drop),
-            Probe::StreamBook => market.stream_book(self.request(pb::StreamBookRequest { market_id })).await.map(drop),
+            Probe::StreamBook => {
+                market.stream_book(self.request(pb::StreamBookRequest { market_id, depth: 0 })).await.map(drop)
+            }
             Probe::StreamOrderBook => {
                 market.stream_order_book(self.request(pb::StreamOrderBookRequest { market_id })).await.map(drop)
             }

@@ -14,12 +14,12 @@ from .core import Core
 from .errors import CommandRejected
 from .fields import Time
 from .ledger import Ledger
-from .messages import Candle, CommandBody, CommandResult, EventFilter, MarketStatistics, Record, Trade
+from .messages import Candle, CommandBody, CommandResult, EventFilter, Execution, MarketStatistics, Record, Trade
 from .nodes import DEFAULT_ENDPOINTS, Nodes
 from .options import Options, Tls
 from .session import Session, Submission
 
-T = TypeVar("T", Record, Trade)
+T = TypeVar("T", Record, Trade, Execution)
 
 
 class AsyncClient(AsyncCalls):
@@ -96,9 +96,18 @@ class AsyncClient(AsyncCalls):
         start = streams.StreamStart(self._core, from_sequence)
         return AsyncStream(streams.trades(self._core, market_id, start, cancellations, current), from_sequence, current, start)
 
-    def watch_book(self, *, market_id: int) -> AsyncIterator[books.Book]:
-        """Yields the book aggregated by price level, initially and after every change."""
-        return books.follow(self._core, market_id, books.Book)
+    def watch_executions(self, *, account_id: int | str, from_sequence: int = 0, timeline: str = "") -> AsyncStream[Execution]:
+        """Streams the changes to an account's orders, and its fills. By default, starts at the first iteration."""
+        current = streams.StreamTimeline(timeline if from_sequence else "")
+        start = streams.StreamStart(self._core, from_sequence)
+        return AsyncStream(streams.executions(self._core, account_id, start, current), from_sequence, current, start)
+
+    def watch_book(self, *, market_id: int, depth: int = 0) -> AsyncIterator[books.Book]:
+        """Yields the book aggregated by price level, initially and after every change.
+
+        With a `depth`, the book has only that many levels per side, and each update's checksum is verified.
+        """
+        return books.follow(self._core, market_id, books.Book, depth)
 
     def watch_order_book(self, *, market_id: int) -> AsyncIterator[books.OrderBook]:
         """Yields the book with its individual orders, initially and after every change."""
@@ -169,7 +178,7 @@ class AsyncSession:
 
 
 class AsyncStream(Generic[T]):
-    """A live stream of records or trades. To resume later, open a new stream with `next_sequence` and `timeline`."""
+    """A live stream of records, trades or executions. To resume later, open a new one with `next_sequence` and `timeline`."""
 
     def __init__(
         self,

@@ -1,10 +1,15 @@
-"""Local order books, maintained from a snapshot and incremental updates. A missed update triggers a new snapshot."""
+"""Local order books, maintained from a snapshot and incremental updates. A missed update or a wrong checksum triggers a
+new snapshot.
+"""
 
 from __future__ import annotations
 
+import warnings
+import zlib
 from collections.abc import AsyncGenerator, Sequence
 from contextlib import aclosing
 from decimal import Decimal
+from heapq import nlargest, nsmallest
 from types import SimpleNamespace
 from typing import Any, TypeVar
 
@@ -15,6 +20,9 @@ from .fields import integer
 from .messages import BookLevel, BookOrder, Phase, Side
 from .streams import responses
 from .v1 import market_data_pb2
+
+# The number of levels per side that a checksum covers.
+_CHECKSUM_LEVELS = 10
 
 
 class Book:
@@ -28,6 +36,10 @@ class Book:
         self.phase = Phase.UNSPECIFIED
         self._bids: dict[Decimal, BookLevel] = {}
         self._asks: dict[Decimal, BookLevel] = {}
+        # The time of the latest change, in nanoseconds. It is 0 after a snapshot, and with nodes before version 0.4.0.
+        self.time = 0
+        # The integer quantities of the bids and the asks, by integer price.
+        self._units: tuple[dict[int, int], dict[int, int]] = ({}, {})
 
     @property
     def bids(self) -> Sequence[BookLevel]:
@@ -49,17 +61,28 @@ class Book:
 
     def _apply(self, update: Any, codec: Codec, scope: Scope) -> None:
         """Applies a snapshot or a change. Each level replaces the previous one; a zero quantity removes the level."""
-        for side, levels in ((self._bids, update.bids), (self._asks, update.asks)):
+        for side, units, levels in zip((self._bids, self._asks), self._units, (update.bids, update.asks), strict=True):
             for level in levels:
                 now = codec.decode(level, scope)
                 if now.quantity:
-                    side[now.price] = now
+                    side[now.price], units[level.price] = now, level.quantity
                 else:
                     side.pop(now.price, None)
+                    units.pop(level.price, None)
+        self.time = getattr(update, "time", 0)
         if update.last_price or getattr(update, "last_price_cleared", False):
             self.last_price = codec.decode(market_data_pb2.BookLevel(price=update.last_price), scope).price
         if update.phase:
             self.phase = Phase(update.phase)
+
+    def _matches(self, update: Any) -> bool:
+        """Returns whether the book has the checksum of the update that was just applied, if that has one."""
+        if not update.HasField("checksum"):
+            return True
+        bids, asks = self._units
+        best = (nlargest(_CHECKSUM_LEVELS, bids.items()), nsmallest(_CHECKSUM_LEVELS, asks.items()))
+        text = "|".join(",".join(f"{price}:{quantity}" for price, quantity in side) for side in best)
+        return bool(zlib.crc32(text.encode()) == update.checksum)
 
 
 class OrderBook:
@@ -103,18 +126,19 @@ class OrderBook:
 AnyBook = TypeVar("AnyBook", Book, OrderBook)
 
 
-async def follow(core: Core, market_id: int, kind: type[AnyBook]) -> AsyncGenerator[AnyBook, None]:
+async def follow(core: Core, market_id: int, kind: type[AnyBook], depth: int = 0) -> AsyncGenerator[AnyBook, None]:
     """Yields the book after every change. The same object is updated in place until a new snapshot replaces it."""
     scope = Scope(SimpleNamespace(market_id=integer(market_id, "market_id")))
     # Cache the scales of both assets, so that decoding an update never needs a lookup.
     await core.with_facts(lambda: core.codec.decode(market_data_pb2.BookLevel(price=1, quantity=1), scope))
+    request = kind._request(market_id=market_id, **({"depth": integer(depth, "depth")} if depth else {}))
     while True:
         book = kind()
 
         def next_request() -> Any:
             nonlocal book
             book = kind()
-            return kind._request(market_id=market_id)
+            return request
 
         async with aclosing(responses(core, getattr(core.stubs.market_data, kind._method), next_request)) as updates:
             async for response in updates:
@@ -124,5 +148,9 @@ async def follow(core: Core, market_id: int, kind: type[AnyBook]) -> AsyncGenera
                     break
                 book._apply(update, core.codec, scope)
                 book.sequence = update.sequence if response.HasField("change") else update.position.sequence
-                if not update.continues:
-                    yield book
+                if update.continues:
+                    continue
+                if isinstance(book, Book) and not book._matches(update):
+                    warnings.warn(f"wrong checksum in the book of market {market_id}; resubscribing", stacklevel=1)
+                    break
+                yield book

@@ -685,6 +685,149 @@ class AsyncCalls:
             last_sequence=last_sequence,
         )
 
+    def list_fills(
+        self,
+        *,
+        account_id: int | str = 0,
+        market_id: int = 0,
+        from_time: Time = 0,
+        until_time: Time = 0,
+        consistency: m.Consistency | None = None,
+        page_size: int = 1000,
+        descending: bool = False,
+    ) -> AsyncIterator[m.Fill]:
+        """Lists an account's fills in a period, from the account's own side.
+
+        It includes reported trades and corrections.
+        """
+        return self._list(
+            self.stubs.trading.ListFills,
+            "fills",
+            page_size,
+            descending,
+            account_id=account_id,
+            market_id=market_id,
+            from_time=from_time,
+            until_time=until_time,
+            consistency=consistency,
+        )
+
+    async def list_positions(
+        self,
+        *,
+        account_id: int | str = 0,
+        market_id: int = 0,
+        at_time: Time = 0,
+        consistency: m.Consistency | None = None,
+        by_asset: bool = False,
+    ) -> Sequence[m.MarketPosition]:
+        """Returns an account's position and its profit and loss in each market, now or at a past time."""
+        return await self._ask(
+            self.stubs.trading.ListPositions,
+            "positions",
+            account_id=account_id,
+            market_id=market_id,
+            at_time=at_time,
+            consistency=consistency,
+            by_asset=by_asset,
+        )
+
+    async def get_trade(self, *, trade_id: int = 0, consistency: m.Consistency | None = None) -> m.GetTradeResponse:
+        """Returns a settled trade of any kind, and whether it was cancelled or corrected."""
+        return await self._ask(self.stubs.trading.GetTrade, "", trade_id=trade_id, consistency=consistency)
+
+    async def get_trade_report(self, *, report_id: int = 0, consistency: m.Consistency | None = None) -> m.TradeReport:
+        """Returns a trade report in any state."""
+        return await self._ask(
+            self.stubs.trading.GetTradeReport,
+            "report",
+            report_id=report_id,
+            consistency=consistency,
+        )
+
+    def list_trade_reports(
+        self,
+        *,
+        account_id: int | str = 0,
+        consistency: m.Consistency | None = None,
+        page_size: int = 1000,
+        descending: bool = False,
+    ) -> AsyncIterator[m.TradeReport]:
+        """Lists the trade reports that await confirmation or settlement."""
+        return self._list(
+            self.stubs.trading.ListTradeReports,
+            "reports",
+            page_size,
+            descending,
+            account_id=account_id,
+            consistency=consistency,
+        )
+
+    async def list_fee_tiers(self, *, consistency: m.Consistency | None = None) -> Sequence[m.SetFeeTier]:
+        """Lists the rates of all fee tiers. Requires permission to read everything."""
+        return await self._ask(self.stubs.trading.ListFeeTiers, "tiers", consistency=consistency)
+
+    async def get_fee_rates(
+        self,
+        *,
+        account_id: int | str = 0,
+        market_id: int = 0,
+        consistency: m.Consistency | None = None,
+    ) -> m.GetFeeRatesResponse:
+        """Returns the fee rates that an account's next order in a market would have."""
+        return await self._ask(
+            self.stubs.trading.GetFeeRates,
+            "",
+            account_id=account_id,
+            market_id=market_id,
+            consistency=consistency,
+        )
+
+    async def get_cancel_timers(
+        self,
+        *,
+        account_id: int | str = 0,
+        consistency: m.Consistency | None = None,
+    ) -> m.GetCancelTimersResponse:
+        """Returns the state of an account's dead man's switch and of its cancel-on-disconnect timers."""
+        return await self._ask(self.stubs.trading.GetCancelTimers, "", account_id=account_id, consistency=consistency)
+
+    async def get_order_states(
+        self,
+        *,
+        order_ids: Sequence[int] = (),
+        through_sequence: int = 0,
+        key_prefix: str = "",
+    ) -> m.GetOrderStatesResponse:
+        """Returns orders as they were at a past event, so that a reader of the event stream need not store them."""
+        return await self._ask(
+            self.stubs.trading.GetOrderStates,
+            "",
+            order_ids=order_ids,
+            through_sequence=through_sequence,
+            key_prefix=key_prefix,
+        )
+
+    async def get_gateway_session(
+        self,
+        *,
+        name: str = "",
+        principal: str = "",
+        saved_at: int = 0,
+        omit_data: bool = False,
+        consistency: m.Consistency | None = None,
+    ) -> m.GetGatewaySessionResponse:
+        """Returns the owner and the saved data of a gateway's session."""
+        return await self._ask(
+            self.stubs.trading.GetGatewaySession,
+            "",
+            name=name,
+            principal=principal,
+            saved_at=saved_at,
+            omit_data=omit_data,
+            consistency=consistency,
+        )
+
     async def get_book(
         self,
         *,
@@ -1579,149 +1722,6 @@ class AsyncCalls:
             ahead_days=ahead_days,
         )
 
-    def list_fills(
-        self,
-        *,
-        account_id: int | str = 0,
-        market_id: int = 0,
-        from_time: Time = 0,
-        until_time: Time = 0,
-        consistency: m.Consistency | None = None,
-        page_size: int = 1000,
-        descending: bool = False,
-    ) -> AsyncIterator[m.Fill]:
-        """Lists an account's fills in a period, from the account's own side.
-
-        It includes reported trades and corrections.
-        """
-        return self._list(
-            self.stubs.trading.ListFills,
-            "fills",
-            page_size,
-            descending,
-            account_id=account_id,
-            market_id=market_id,
-            from_time=from_time,
-            until_time=until_time,
-            consistency=consistency,
-        )
-
-    async def list_positions(
-        self,
-        *,
-        account_id: int | str = 0,
-        market_id: int = 0,
-        at_time: Time = 0,
-        consistency: m.Consistency | None = None,
-        by_asset: bool = False,
-    ) -> Sequence[m.MarketPosition]:
-        """Returns an account's position and its profit and loss in each market, now or at a past time."""
-        return await self._ask(
-            self.stubs.trading.ListPositions,
-            "positions",
-            account_id=account_id,
-            market_id=market_id,
-            at_time=at_time,
-            consistency=consistency,
-            by_asset=by_asset,
-        )
-
-    async def get_trade(self, *, trade_id: int = 0, consistency: m.Consistency | None = None) -> m.GetTradeResponse:
-        """Returns a settled trade of any kind, and whether it was cancelled or corrected."""
-        return await self._ask(self.stubs.trading.GetTrade, "", trade_id=trade_id, consistency=consistency)
-
-    async def get_trade_report(self, *, report_id: int = 0, consistency: m.Consistency | None = None) -> m.TradeReport:
-        """Returns a trade report in any state."""
-        return await self._ask(
-            self.stubs.trading.GetTradeReport,
-            "report",
-            report_id=report_id,
-            consistency=consistency,
-        )
-
-    def list_trade_reports(
-        self,
-        *,
-        account_id: int | str = 0,
-        consistency: m.Consistency | None = None,
-        page_size: int = 1000,
-        descending: bool = False,
-    ) -> AsyncIterator[m.TradeReport]:
-        """Lists the trade reports that await confirmation or settlement."""
-        return self._list(
-            self.stubs.trading.ListTradeReports,
-            "reports",
-            page_size,
-            descending,
-            account_id=account_id,
-            consistency=consistency,
-        )
-
-    async def list_fee_tiers(self, *, consistency: m.Consistency | None = None) -> Sequence[m.SetFeeTier]:
-        """Lists the rates of all fee tiers. Requires permission to read everything."""
-        return await self._ask(self.stubs.trading.ListFeeTiers, "tiers", consistency=consistency)
-
-    async def get_fee_rates(
-        self,
-        *,
-        account_id: int | str = 0,
-        market_id: int = 0,
-        consistency: m.Consistency | None = None,
-    ) -> m.GetFeeRatesResponse:
-        """Returns the fee rates that an account's next order in a market would have."""
-        return await self._ask(
-            self.stubs.trading.GetFeeRates,
-            "",
-            account_id=account_id,
-            market_id=market_id,
-            consistency=consistency,
-        )
-
-    async def get_cancel_timers(
-        self,
-        *,
-        account_id: int | str = 0,
-        consistency: m.Consistency | None = None,
-    ) -> m.GetCancelTimersResponse:
-        """Returns the state of an account's dead man's switch and of its cancel-on-disconnect timers."""
-        return await self._ask(self.stubs.trading.GetCancelTimers, "", account_id=account_id, consistency=consistency)
-
-    async def get_order_states(
-        self,
-        *,
-        order_ids: Sequence[int] = (),
-        through_sequence: int = 0,
-        key_prefix: str = "",
-    ) -> m.GetOrderStatesResponse:
-        """Returns orders as they were at a past event, so that a reader of the event stream need not store them."""
-        return await self._ask(
-            self.stubs.trading.GetOrderStates,
-            "",
-            order_ids=order_ids,
-            through_sequence=through_sequence,
-            key_prefix=key_prefix,
-        )
-
-    async def get_gateway_session(
-        self,
-        *,
-        name: str = "",
-        principal: str = "",
-        saved_at: int = 0,
-        omit_data: bool = False,
-        consistency: m.Consistency | None = None,
-    ) -> m.GetGatewaySessionResponse:
-        """Returns the owner and the saved data of a gateway's session."""
-        return await self._ask(
-            self.stubs.trading.GetGatewaySession,
-            "",
-            name=name,
-            principal=principal,
-            saved_at=saved_at,
-            omit_data=omit_data,
-            consistency=consistency,
-        )
-
 
 class Calls:
     """The unary calls, as blocking methods."""
@@ -2368,6 +2368,144 @@ class Calls:
             "lost",
             first_sequence=first_sequence,
             last_sequence=last_sequence,
+        )
+
+    def list_fills(
+        self,
+        *,
+        account_id: int | str = 0,
+        market_id: int = 0,
+        from_time: Time = 0,
+        until_time: Time = 0,
+        consistency: m.Consistency | None = None,
+        page_size: int = 1000,
+        descending: bool = False,
+    ) -> Iterator[m.Fill]:
+        """Lists an account's fills in a period, from the account's own side.
+
+        It includes reported trades and corrections.
+        """
+        return self._list(
+            self.stubs.trading.ListFills,
+            "fills",
+            page_size,
+            descending,
+            account_id=account_id,
+            market_id=market_id,
+            from_time=from_time,
+            until_time=until_time,
+            consistency=consistency,
+        )
+
+    def list_positions(
+        self,
+        *,
+        account_id: int | str = 0,
+        market_id: int = 0,
+        at_time: Time = 0,
+        consistency: m.Consistency | None = None,
+        by_asset: bool = False,
+    ) -> Sequence[m.MarketPosition]:
+        """Returns an account's position and its profit and loss in each market, now or at a past time."""
+        return self._ask(
+            self.stubs.trading.ListPositions,
+            "positions",
+            account_id=account_id,
+            market_id=market_id,
+            at_time=at_time,
+            consistency=consistency,
+            by_asset=by_asset,
+        )
+
+    def get_trade(self, *, trade_id: int = 0, consistency: m.Consistency | None = None) -> m.GetTradeResponse:
+        """Returns a settled trade of any kind, and whether it was cancelled or corrected."""
+        return self._ask(self.stubs.trading.GetTrade, "", trade_id=trade_id, consistency=consistency)
+
+    def get_trade_report(self, *, report_id: int = 0, consistency: m.Consistency | None = None) -> m.TradeReport:
+        """Returns a trade report in any state."""
+        return self._ask(self.stubs.trading.GetTradeReport, "report", report_id=report_id, consistency=consistency)
+
+    def list_trade_reports(
+        self,
+        *,
+        account_id: int | str = 0,
+        consistency: m.Consistency | None = None,
+        page_size: int = 1000,
+        descending: bool = False,
+    ) -> Iterator[m.TradeReport]:
+        """Lists the trade reports that await confirmation or settlement."""
+        return self._list(
+            self.stubs.trading.ListTradeReports,
+            "reports",
+            page_size,
+            descending,
+            account_id=account_id,
+            consistency=consistency,
+        )
+
+    def list_fee_tiers(self, *, consistency: m.Consistency | None = None) -> Sequence[m.SetFeeTier]:
+        """Lists the rates of all fee tiers. Requires permission to read everything."""
+        return self._ask(self.stubs.trading.ListFeeTiers, "tiers", consistency=consistency)
+
+    def get_fee_rates(
+        self,
+        *,
+        account_id: int | str = 0,
+        market_id: int = 0,
+        consistency: m.Consistency | None = None,
+    ) -> m.GetFeeRatesResponse:
+        """Returns the fee rates that an account's next order in a market would have."""
+        return self._ask(
+            self.stubs.trading.GetFeeRates,
+            "",
+            account_id=account_id,
+            market_id=market_id,
+            consistency=consistency,
+        )
+
+    def get_cancel_timers(
+        self,
+        *,
+        account_id: int | str = 0,
+        consistency: m.Consistency | None = None,
+    ) -> m.GetCancelTimersResponse:
+        """Returns the state of an account's dead man's switch and of its cancel-on-disconnect timers."""
+        return self._ask(self.stubs.trading.GetCancelTimers, "", account_id=account_id, consistency=consistency)
+
+    def get_order_states(
+        self,
+        *,
+        order_ids: Sequence[int] = (),
+        through_sequence: int = 0,
+        key_prefix: str = "",
+    ) -> m.GetOrderStatesResponse:
+        """Returns orders as they were at a past event, so that a reader of the event stream need not store them."""
+        return self._ask(
+            self.stubs.trading.GetOrderStates,
+            "",
+            order_ids=order_ids,
+            through_sequence=through_sequence,
+            key_prefix=key_prefix,
+        )
+
+    def get_gateway_session(
+        self,
+        *,
+        name: str = "",
+        principal: str = "",
+        saved_at: int = 0,
+        omit_data: bool = False,
+        consistency: m.Consistency | None = None,
+    ) -> m.GetGatewaySessionResponse:
+        """Returns the owner and the saved data of a gateway's session."""
+        return self._ask(
+            self.stubs.trading.GetGatewaySession,
+            "",
+            name=name,
+            principal=principal,
+            saved_at=saved_at,
+            omit_data=omit_data,
+            consistency=consistency,
         )
 
     def get_book(
@@ -3251,142 +3389,4 @@ class Calls:
             expedited=expedited,
             substituted=substituted,
             ahead_days=ahead_days,
-        )
-
-    def list_fills(
-        self,
-        *,
-        account_id: int | str = 0,
-        market_id: int = 0,
-        from_time: Time = 0,
-        until_time: Time = 0,
-        consistency: m.Consistency | None = None,
-        page_size: int = 1000,
-        descending: bool = False,
-    ) -> Iterator[m.Fill]:
-        """Lists an account's fills in a period, from the account's own side.
-
-        It includes reported trades and corrections.
-        """
-        return self._list(
-            self.stubs.trading.ListFills,
-            "fills",
-            page_size,
-            descending,
-            account_id=account_id,
-            market_id=market_id,
-            from_time=from_time,
-            until_time=until_time,
-            consistency=consistency,
-        )
-
-    def list_positions(
-        self,
-        *,
-        account_id: int | str = 0,
-        market_id: int = 0,
-        at_time: Time = 0,
-        consistency: m.Consistency | None = None,
-        by_asset: bool = False,
-    ) -> Sequence[m.MarketPosition]:
-        """Returns an account's position and its profit and loss in each market, now or at a past time."""
-        return self._ask(
-            self.stubs.trading.ListPositions,
-            "positions",
-            account_id=account_id,
-            market_id=market_id,
-            at_time=at_time,
-            consistency=consistency,
-            by_asset=by_asset,
-        )
-
-    def get_trade(self, *, trade_id: int = 0, consistency: m.Consistency | None = None) -> m.GetTradeResponse:
-        """Returns a settled trade of any kind, and whether it was cancelled or corrected."""
-        return self._ask(self.stubs.trading.GetTrade, "", trade_id=trade_id, consistency=consistency)
-
-    def get_trade_report(self, *, report_id: int = 0, consistency: m.Consistency | None = None) -> m.TradeReport:
-        """Returns a trade report in any state."""
-        return self._ask(self.stubs.trading.GetTradeReport, "report", report_id=report_id, consistency=consistency)
-
-    def list_trade_reports(
-        self,
-        *,
-        account_id: int | str = 0,
-        consistency: m.Consistency | None = None,
-        page_size: int = 1000,
-        descending: bool = False,
-    ) -> Iterator[m.TradeReport]:
-        """Lists the trade reports that await confirmation or settlement."""
-        return self._list(
-            self.stubs.trading.ListTradeReports,
-            "reports",
-            page_size,
-            descending,
-            account_id=account_id,
-            consistency=consistency,
-        )
-
-    def list_fee_tiers(self, *, consistency: m.Consistency | None = None) -> Sequence[m.SetFeeTier]:
-        """Lists the rates of all fee tiers. Requires permission to read everything."""
-        return self._ask(self.stubs.trading.ListFeeTiers, "tiers", consistency=consistency)
-
-    def get_fee_rates(
-        self,
-        *,
-        account_id: int | str = 0,
-        market_id: int = 0,
-        consistency: m.Consistency | None = None,
-    ) -> m.GetFeeRatesResponse:
-        """Returns the fee rates that an account's next order in a market would have."""
-        return self._ask(
-            self.stubs.trading.GetFeeRates,
-            "",
-            account_id=account_id,
-            market_id=market_id,
-            consistency=consistency,
-        )
-
-    def get_cancel_timers(
-        self,
-        *,
-        account_id: int | str = 0,
-        consistency: m.Consistency | None = None,
-    ) -> m.GetCancelTimersResponse:
-        """Returns the state of an account's dead man's switch and of its cancel-on-disconnect timers."""
-        return self._ask(self.stubs.trading.GetCancelTimers, "", account_id=account_id, consistency=consistency)
-
-    def get_order_states(
-        self,
-        *,
-        order_ids: Sequence[int] = (),
-        through_sequence: int = 0,
-        key_prefix: str = "",
-    ) -> m.GetOrderStatesResponse:
-        """Returns orders as they were at a past event, so that a reader of the event stream need not store them."""
-        return self._ask(
-            self.stubs.trading.GetOrderStates,
-            "",
-            order_ids=order_ids,
-            through_sequence=through_sequence,
-            key_prefix=key_prefix,
-        )
-
-    def get_gateway_session(
-        self,
-        *,
-        name: str = "",
-        principal: str = "",
-        saved_at: int = 0,
-        omit_data: bool = False,
-        consistency: m.Consistency | None = None,
-    ) -> m.GetGatewaySessionResponse:
-        """Returns the owner and the saved data of a gateway's session."""
-        return self._ask(
-            self.stubs.trading.GetGatewaySession,
-            "",
-            name=name,
-            principal=principal,
-            saved_at=saved_at,
-            omit_data=omit_data,
-            consistency=consistency,
         )

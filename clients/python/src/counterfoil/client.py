@@ -18,14 +18,14 @@ from .commands import UNSET, Command
 from .core import Core
 from .facts import MissingFact
 from .fields import Time
-from .messages import Candle, CommandBody, CommandResult, EventFilter, MarketStatistics, Record, Trade
+from .messages import Candle, CommandBody, CommandResult, EventFilter, Execution, MarketStatistics, Record, Trade
 from .nodes import DEFAULT_ENDPOINTS
 from .options import Options, Tls
 from .session import Session as Pipeline
 from .session import Submission
 from .stubs import Stubs
 
-T = TypeVar("T", Record, Trade)
+T = TypeVar("T", Record, Trade, Execution)
 
 
 class Client(Calls):
@@ -95,9 +95,18 @@ class Client(Calls):
         start = streams.StreamStart(self._core, from_sequence)
         return Stream(streams.trades(self._core, market_id, start, cancellations, current), from_sequence, current, start)
 
-    def watch_book(self, *, market_id: int) -> Iterator[books.Book]:
-        """Yields the book aggregated by price level, initially and after every change."""
-        return background.iterate(self._client.watch_book(market_id=market_id))
+    def watch_executions(self, *, account_id: int | str, from_sequence: int = 0, timeline: str = "") -> Stream[Execution]:
+        """Streams the changes to an account's orders, and its fills. By default, starts at the first iteration."""
+        current = streams.StreamTimeline(timeline if from_sequence else "")
+        start = streams.StreamStart(self._core, from_sequence)
+        return Stream(streams.executions(self._core, account_id, start, current), from_sequence, current, start)
+
+    def watch_book(self, *, market_id: int, depth: int = 0) -> Iterator[books.Book]:
+        """Yields the book aggregated by price level, initially and after every change.
+
+        With a `depth`, the book has only that many levels per side, and each update's checksum is verified.
+        """
+        return background.iterate(self._client.watch_book(market_id=market_id, depth=depth))
 
     def watch_order_book(self, *, market_id: int) -> Iterator[books.OrderBook]:
         """Yields the book with its individual orders, initially and after every change."""
@@ -188,7 +197,7 @@ class Session:
 
 
 class Stream(Generic[T]):
-    """A live stream of records or trades. To resume later, open a new stream with `next_sequence` and `timeline`."""
+    """A live stream of records, trades or executions. To resume later, open a new one with `next_sequence` and `timeline`."""
 
     def __init__(
         self,

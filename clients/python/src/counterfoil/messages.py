@@ -953,6 +953,28 @@ class LotPlace(OpenEnum):
     RECEIVER = 5
 
 
+class ExecutionKind(OpenEnum):
+    """What happened to an order or a trade."""
+
+    UNSPECIFIED = 0
+    # The order was accepted. This precedes its other executions.
+    ACCEPTED = 1
+    # The order traded in the book.
+    FILL = 2
+    # The order's price or quantity was amended.
+    REPLACED = 3
+    # The stop order was triggered.
+    TRIGGERED = 4
+    # The ledger reduced the order, which stays open.
+    REDUCED = 5
+    # The order was cancelled, or has expired.
+    ENDED = 6
+    # A reported trade or a correction settled. It changes no order's open quantity.
+    TRADE_SETTLED = 7
+    # An earlier fill was cancelled, or is replaced by a correction. It changes no order's open quantity.
+    TRADE_CANCELLED = 8
+
+
 class RequirementsPart(OpenEnum):
     """A section of GetRequirementsResponse."""
 
@@ -5806,6 +5828,157 @@ class QuarantineRecallResponse:
 
 
 @dataclass(frozen=True, kw_only=True)
+class Fill:
+    """One account's side of a trade."""
+
+    trade_id: int = 0
+    market_id: int = 0
+    side: Side = Side.UNSPECIFIED
+    price: Exact = Exact()
+    quantity: Exact = Exact()
+    # The amount paid or received before fees, in the quote asset.
+    notional: Exact = Exact()
+    # The account's fee, in the quote asset. A negative value is a rebate.
+    fee: Exact = Exact()
+    # The account's order; 0 for a reported trade.
+    order_id: int = 0
+    # Whether the account's order was the resting order.
+    maker: bool = False
+    # The time at which the trade or correction settled, in nanoseconds since the Unix epoch.
+    time: Timestamp = Timestamp()
+    # The trade report; 0 if the trade comes from the book.
+    report_id: int = 0
+    # The trade that this one corrects; otherwise 0.
+    corrects_trade_id: int = 0
+    # True if the trade was later cancelled or replaced by a correction.
+    cancelled: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
+class MarketPosition:
+    """
+    A position by the average cost method: an account's balance of an asset if the request sets `by_asset`, and
+    otherwise the result of its trades in one market. Amounts are in the quote asset.
+    """
+
+    # By asset: the market that gives the asset's mark and currency.
+    market_id: int = 0
+    # By asset: the posted balance. By market: the quantity bought minus the quantity sold. A negative quantity is a
+    # short position.
+    quantity: Exact = Exact()
+    # The cost of the open quantity, before fees. Negative for a short position.
+    cost: Exact = Exact()
+    # The average cost, rounded to the nearest price; 0 if the quantity is 0.
+    average_price: Exact = Exact()
+    # The profit on the quantity that was closed, before fees.
+    realised: Exact = Exact()
+    # The value of the open quantity at `mark_price`, minus `cost`.
+    unrealised: Exact = Exact()
+    # The fees paid, minus rebates.
+    fees: Exact = Exact()
+    # The market's reference price, or else the price of its newest reported trade; at a past time, its last trade
+    # price. If the market has no such price, it is 0 by asset, and the price of the account's last fill by market.
+    mark_price: Exact = Exact()
+    # The market's base asset.
+    asset_id: int = 0
+    # Whether the cancellation or correction of an older trade has left `cost` and `average_price` inexact, until the
+    # balance next reaches zero. `realised` + `unrealised` is still exact.
+    cost_is_estimate: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
+class GetTradeResponse:
+    """Get trade response."""
+
+    trade: SettledTrade | None = None
+    # The sequence of the event that cancelled the trade; 0 if it is still valid.
+    cancelled_sequence: int = 0
+    # The correction that replaced the trade; otherwise 0.
+    correction_trade_id: int = 0
+    position: Position | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class GetFeeRatesResponse:
+    """Get fee rates response."""
+
+    rates: FeeRates | None = None
+    # The account's fee tier; empty if it has none.
+    tier: str = ""
+    position: Position | None = None
+    # The fees per unit and the bounds of an order's fee; unset if there are none.
+    unit_fees: UnitFees | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class GetCancelTimersResponse:
+    """Get cancel timers response."""
+
+    # The time at which the dead man's switch fires, in nanoseconds since the Unix epoch; 0 if it is off.
+    cancel_all_at: Timestamp = Timestamp()
+    # The running cancel-on-disconnect timers, in session id order.
+    sessions: Sequence[SessionTimer] = ()
+    position: Position | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class SessionTimer:
+    """Session timer."""
+
+    # The session whose orders are cancelled; 0 means all of the account's orders.
+    session_id: int = 0
+    # The time at which the timer fires unless it is renewed, in nanoseconds since the Unix epoch.
+    cancel_at: Timestamp = Timestamp()
+    # The lease, if the timer is a lease's. Ids from 2^63 are assigned by a node.
+    lease_id: int = 0
+
+
+@dataclass(frozen=True, kw_only=True)
+class GetOrderStatesResponse:
+    """Get order states response."""
+
+    # The orders, in request order, without those that did not exist then or that the caller may not read.
+    orders: Sequence[OrderState] = ()
+    # The number of ids that the response covers. It is at least 1. If the orders have very many events, it is less than
+    # the number requested; request the others again.
+    covered: int = 0
+
+
+@dataclass(frozen=True, kw_only=True)
+class OrderState:
+    """An order at a past event."""
+
+    # The order. It has no reservation, and a trailing stop has the stop price with which it was entered. A stop order
+    # that ended without being triggered is still `waiting`.
+    order: Order | None = None
+    # The text key of the last command that entered, replaced or cancelled the order; empty if none has the prefix.
+    latest_key: str = ""
+    # The sum of price × quantity over the fills that stand, without rounding, as a decimal integer.
+    filled_value: str = ""
+    # The quantity that cancellations and corrections added to the fills below feature level 4. `order` omits it.
+    uncounted_quantity: Exact = Exact()
+
+
+@dataclass(frozen=True, kw_only=True)
+class GetGatewaySessionResponse:
+    """Get gateway session response."""
+
+    # The connection that owns the session; 0 if there is none.
+    owner: int = 0
+    # The time of the claim to which the owner has not responded, in nanoseconds since the Unix epoch; 0 if there is
+    # none.
+    contested_at: Timestamp = Timestamp()
+    # The event that saved `data`, or that discarded the session's data; 0 if there is none.
+    saved_at: int = 0
+    # The time of that event, in nanoseconds since the Unix epoch.
+    saved_time: Timestamp = Timestamp()
+    data: Bytes = Bytes()
+    # The ledger's time, in nanoseconds since the Unix epoch.
+    time: Timestamp = Timestamp()
+    position: Position | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
 class BookLevel:
     """Book level."""
 
@@ -5840,6 +6013,8 @@ class GetBookResponse:
     position: Position | None = None
     # In a stream: true if the next message continues this snapshot with more levels.
     continues: bool = False
+    # In a stream with a `depth`: the checksum of the snapshot, as in BookChange.
+    checksum: int | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -5852,6 +6027,38 @@ class GetOrderBookResponse:
     position: Position | None = None
     # In a stream: true if the next message continues this snapshot with more orders.
     continues: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
+class Execution:
+    """One event's effect on an account's order, or the account's side of a trade.
+
+    A rejected command has no execution.
+    """
+
+    sequence: int = 0
+    # The event's time, in nanoseconds since the Unix epoch.
+    time: Timestamp = Timestamp()
+    kind: ExecutionKind = ExecutionKind.UNSPECIFIED
+    market_id: int = 0
+    # The order; 0 for a reported trade.
+    order_id: int = 0
+    # The id of the command that entered the order.
+    client_order_id: Bytes = Bytes()
+    # The text key of that command; empty if it had a binary id.
+    client_order_key: str = ""
+    side: Side = Side.UNSPECIFIED
+    # The order's open quantity after the event. Unset if the event is about a trade outside the book, or cancels a
+    # trade.
+    open: ExactOrNone = ExactOrNone()
+    # The limit or worst price of an order that was accepted, replaced or triggered; otherwise 0.
+    price: Exact = Exact()
+    # The account's side of the trade that the event settles or cancels.
+    fill: Fill | None = None
+    # The reason why the order ended.
+    end_reason: CancelReason = CancelReason.UNSPECIFIED
+    # The order's acceptance is archived and could not be read in time. The client's ids and `side` may be missing.
+    details_unavailable: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -6655,157 +6862,6 @@ class GetProductionStateResponse:
     # The open purchases, oldest first.
     purchases: Sequence[Purchase] = ()
     purchases_truncated: bool = False
-
-
-@dataclass(frozen=True, kw_only=True)
-class Fill:
-    """One account's side of a trade."""
-
-    trade_id: int = 0
-    market_id: int = 0
-    side: Side = Side.UNSPECIFIED
-    price: Exact = Exact()
-    quantity: Exact = Exact()
-    # The amount paid or received before fees, in the quote asset.
-    notional: Exact = Exact()
-    # The account's fee, in the quote asset. A negative value is a rebate.
-    fee: Exact = Exact()
-    # The account's order; 0 for a reported trade.
-    order_id: int = 0
-    # Whether the account's order was the resting order.
-    maker: bool = False
-    # The time at which the trade or correction settled, in nanoseconds since the Unix epoch.
-    time: Timestamp = Timestamp()
-    # The trade report; 0 if the trade comes from the book.
-    report_id: int = 0
-    # The trade that this one corrects; otherwise 0.
-    corrects_trade_id: int = 0
-    # True if the trade was later cancelled or replaced by a correction.
-    cancelled: bool = False
-
-
-@dataclass(frozen=True, kw_only=True)
-class MarketPosition:
-    """
-    A position by the average cost method: an account's balance of an asset if the request sets `by_asset`, and
-    otherwise the result of its trades in one market. Amounts are in the quote asset.
-    """
-
-    # By asset: the market that gives the asset's mark and currency.
-    market_id: int = 0
-    # By asset: the posted balance. By market: the quantity bought minus the quantity sold. A negative quantity is a
-    # short position.
-    quantity: Exact = Exact()
-    # The cost of the open quantity, before fees. Negative for a short position.
-    cost: Exact = Exact()
-    # The average cost, rounded to the nearest price; 0 if the quantity is 0.
-    average_price: Exact = Exact()
-    # The profit on the quantity that was closed, before fees.
-    realised: Exact = Exact()
-    # The value of the open quantity at `mark_price`, minus `cost`.
-    unrealised: Exact = Exact()
-    # The fees paid, minus rebates.
-    fees: Exact = Exact()
-    # The market's reference price, or else the price of its newest reported trade; at a past time, its last trade
-    # price. If the market has no such price, it is 0 by asset, and the price of the account's last fill by market.
-    mark_price: Exact = Exact()
-    # The market's base asset.
-    asset_id: int = 0
-    # Whether the cancellation or correction of an older trade has left `cost` and `average_price` inexact, until the
-    # balance next reaches zero. `realised` + `unrealised` is still exact.
-    cost_is_estimate: bool = False
-
-
-@dataclass(frozen=True, kw_only=True)
-class GetTradeResponse:
-    """Get trade response."""
-
-    trade: SettledTrade | None = None
-    # The sequence of the event that cancelled the trade; 0 if it is still valid.
-    cancelled_sequence: int = 0
-    # The correction that replaced the trade; otherwise 0.
-    correction_trade_id: int = 0
-    position: Position | None = None
-
-
-@dataclass(frozen=True, kw_only=True)
-class GetFeeRatesResponse:
-    """Get fee rates response."""
-
-    rates: FeeRates | None = None
-    # The account's fee tier; empty if it has none.
-    tier: str = ""
-    position: Position | None = None
-    # The fees per unit and the bounds of an order's fee; unset if there are none.
-    unit_fees: UnitFees | None = None
-
-
-@dataclass(frozen=True, kw_only=True)
-class GetCancelTimersResponse:
-    """Get cancel timers response."""
-
-    # The time at which the dead man's switch fires, in nanoseconds since the Unix epoch; 0 if it is off.
-    cancel_all_at: Timestamp = Timestamp()
-    # The running cancel-on-disconnect timers, in session id order.
-    sessions: Sequence[SessionTimer] = ()
-    position: Position | None = None
-
-
-@dataclass(frozen=True, kw_only=True)
-class SessionTimer:
-    """Session timer."""
-
-    # The session whose orders are cancelled; 0 means all of the account's orders.
-    session_id: int = 0
-    # The time at which the timer fires unless it is renewed, in nanoseconds since the Unix epoch.
-    cancel_at: Timestamp = Timestamp()
-    # The lease, if the timer is a lease's. Ids from 2^63 are assigned by a node.
-    lease_id: int = 0
-
-
-@dataclass(frozen=True, kw_only=True)
-class GetOrderStatesResponse:
-    """Get order states response."""
-
-    # The orders, in request order, without those that did not exist then or that the caller may not read.
-    orders: Sequence[OrderState] = ()
-    # The number of ids that the response covers. It is at least 1. If the orders have very many events, it is less than
-    # the number requested; request the others again.
-    covered: int = 0
-
-
-@dataclass(frozen=True, kw_only=True)
-class OrderState:
-    """An order at a past event."""
-
-    # The order. It has no reservation, and a trailing stop has the stop price with which it was entered. A stop order
-    # that ended without being triggered is still `waiting`.
-    order: Order | None = None
-    # The text key of the last command that entered, replaced or cancelled the order; empty if none has the prefix.
-    latest_key: str = ""
-    # The sum of price × quantity over the fills that stand, without rounding, as a decimal integer.
-    filled_value: str = ""
-    # The quantity that cancellations and corrections added to the fills below feature level 4. `order` omits it.
-    uncounted_quantity: Exact = Exact()
-
-
-@dataclass(frozen=True, kw_only=True)
-class GetGatewaySessionResponse:
-    """Get gateway session response."""
-
-    # The connection that owns the session; 0 if there is none.
-    owner: int = 0
-    # The time of the claim to which the owner has not responded, in nanoseconds since the Unix epoch; 0 if there is
-    # none.
-    contested_at: Timestamp = Timestamp()
-    # The event that saved `data`, or that discarded the session's data; 0 if there is none.
-    saved_at: int = 0
-    # The time of that event, in nanoseconds since the Unix epoch.
-    saved_time: Timestamp = Timestamp()
-    data: Bytes = Bytes()
-    # The ledger's time, in nanoseconds since the Unix epoch.
-    time: Timestamp = Timestamp()
-    position: Position | None = None
 
 
 EventKind: TypeAlias = Literal[

@@ -18,7 +18,7 @@ from .core import Core
 from .errors import NoAnswer, Refusal, RequestRefused
 from .failover import NodeHung, unless_hung
 from .fields import Time, integer
-from .messages import Candle, EventFilter, MarketStatistics, Record, Trade
+from .messages import Candle, EventFilter, Execution, MarketStatistics, Record, Trade
 from .nodes import Node
 from .retry import Backoff
 from .stubs import Method
@@ -118,10 +118,12 @@ async def responses(
         await backoff.sleep(refusal)
 
 
-def resume_after(item: Record | Trade, current: int) -> int:
+def resume_after(item: Record | Trade | Execution, current: int) -> int:
     """Returns the sequence from which to resume after an item. A cancellation has no sequence, so `current` remains."""
     if isinstance(item, Trade):
         return current if item.cancelled else item.trade_id + 1
+    if isinstance(item, Execution):
+        return item.sequence + 1
     return item.events[-1].sequence + 1
 
 
@@ -197,6 +199,18 @@ async def trades(
             # A cancellation must precede all later trades, or a stream that resumes after one of them could miss it.
             batch.sort(key=lambda trade: (trade.trade_id, trade.cancelled))
         yield batch, resume
+
+
+async def executions(
+    core: Core, account_id: int | str, start: StreamStart, timeline: StreamTimeline
+) -> AsyncGenerator[tuple[Sequence[Execution], int], None]:
+    """Yields batches of an account's executions from `start`, in the same form as `records`."""
+    given = SimpleNamespace(account_id=account_id, from_sequence=await start.resolve())
+    request = await core.encode_request(given, market_data_pb2.StreamExecutionsRequest.DESCRIPTOR)
+
+    async for response in responses(core, core.stubs.market_data.StreamExecutions, lambda: request, timeline):
+        request.from_sequence = response.through_sequence + 1
+        yield [await core.decode(execution) for execution in response.executions], request.from_sequence
 
 
 async def statistics(core: Core, market_id: int) -> AsyncGenerator[MarketStatistics, None]:

@@ -502,6 +502,17 @@ export type LotPlace =
   | "LOT_PLACE_ADJUSTMENT"
   | "LOT_PLACE_RECEIVER";
 
+/** What happened to an order or a trade. */
+export type ExecutionKind =
+  | "EXECUTION_KIND_ACCEPTED"
+  | "EXECUTION_KIND_FILL"
+  | "EXECUTION_KIND_REPLACED"
+  | "EXECUTION_KIND_TRIGGERED"
+  | "EXECUTION_KIND_REDUCED"
+  | "EXECUTION_KIND_ENDED"
+  | "EXECUTION_KIND_TRADE_SETTLED"
+  | "EXECUTION_KIND_TRADE_CANCELLED";
+
 /** A section of GetRequirementsResponse. */
 export type RequirementsPart =
   | "REQUIREMENTS_PART_ITEMS"
@@ -7060,6 +7071,234 @@ export interface AmendWorkOrderResponse {
   result?: CommandResult;
 }
 
+/** One account's side of a trade. */
+export interface Fill {
+  tradeId: bigint;
+  marketId: number;
+  side?: Side;
+  price: bigint;
+  quantity: bigint;
+  /** The amount paid or received before fees, in quote units. */
+  notional: bigint;
+  /** The account's fee, in quote units. A negative value is a rebate. */
+  fee: bigint;
+  /** The account's order; 0 for a reported trade. */
+  orderId: bigint;
+  /** Whether the account's order was the resting order. */
+  maker: boolean;
+  /** The time at which the trade or correction settled, in nanoseconds since the Unix epoch. */
+  time: bigint;
+  /** The trade report; 0 if the trade comes from the book. */
+  reportId: bigint;
+  /** The trade that this one corrects; otherwise 0. */
+  correctsTradeId: bigint;
+  /** True if the trade was later cancelled or replaced by a correction. */
+  cancelled: boolean;
+}
+
+export interface ListFillsRequestInput {
+  accountId?: bigint | string;
+  /** Filters by market; 0 means all markets. */
+  marketId?: number | string;
+  /** Returns fills at or after this time, in nanoseconds since the Unix epoch; 0 means no lower bound. */
+  fromTime?: bigint | Date | string;
+  /** Returns fills before this time; 0 means no upper bound. */
+  untilTime?: bigint | Date | string;
+  page?: PageInput;
+  consistency?: ConsistencyInput;
+}
+
+export interface ListFillsResponse {
+  fills: Fill[];
+  nextPageToken: string;
+  position?: Position;
+}
+
+/** A position by the average cost method: an account's balance of an asset if the request sets `by_asset`, and otherwise
+ * the result of its trades in one market. Amounts are in quote units. */
+export interface MarketPosition {
+  /** By asset: the market that gives the asset's mark and currency. */
+  marketId: number;
+  /** By asset: the posted balance. By market: the quantity bought minus the quantity sold. A negative quantity is a short position. */
+  quantity: bigint;
+  /** The cost of the open quantity, before fees. Negative for a short position. */
+  cost: bigint;
+  /** The average cost, rounded to the nearest price; 0 if the quantity is 0. */
+  averagePrice: bigint;
+  /** The profit on the quantity that was closed, before fees. */
+  realised: bigint;
+  /** The value of the open quantity at `mark_price`, minus `cost`. */
+  unrealised: bigint;
+  /** The fees paid, minus rebates. */
+  fees: bigint;
+  /** The market's reference price, or else the price of its newest reported trade; at a past time, its last trade price.
+   * If the market has no such price, it is 0 by asset, and the price of the account's last fill by market. */
+  markPrice: bigint;
+  /** The market's base asset. */
+  assetId: number;
+  /** Whether the cancellation or correction of an older trade has left `cost` and `average_price` inexact, until the balance
+   * next reaches zero. `realised` + `unrealised` is still exact. */
+  costIsEstimate: boolean;
+}
+
+export interface ListPositionsRequestInput {
+  accountId?: bigint | string;
+  /** Filters by market; 0 means every market in which the account has traded. */
+  marketId?: number | string;
+  /** Returns the positions as they were just before this time, in nanoseconds since the Unix epoch; 0 means now. */
+  atTime?: bigint | Date | string;
+  consistency?: ConsistencyInput;
+  /** Lists the balances of all assets that have a market, or of the base asset of `market_id`. Transfers then count, at
+   * the mark. It cannot be combined with `at_time`. */
+  byAsset?: boolean;
+}
+
+export interface ListPositionsResponse {
+  /** The positions, in asset or market id order. */
+  positions: MarketPosition[];
+  position?: Position;
+}
+
+export interface GetTradeRequestInput {
+  tradeId?: bigint;
+  consistency?: ConsistencyInput;
+}
+
+export interface GetTradeResponse {
+  trade?: SettledTrade;
+  /** The sequence of the event that cancelled the trade; 0 if it is still valid. */
+  cancelledSequence: bigint;
+  /** The correction that replaced the trade; otherwise 0. */
+  correctionTradeId: bigint;
+  position?: Position;
+}
+
+export interface GetTradeReportRequestInput {
+  reportId?: bigint;
+  consistency?: ConsistencyInput;
+}
+
+export interface GetTradeReportResponse {
+  report?: TradeReport;
+  position?: Position;
+}
+
+export interface ListTradeReportsRequestInput {
+  /** Filters by buyer or seller. 0 means all accounts, and requires permission to read everything. */
+  accountId?: bigint | string;
+  page?: PageInput;
+  consistency?: ConsistencyInput;
+}
+
+export interface ListTradeReportsResponse {
+  reports: TradeReport[];
+  nextPageToken: string;
+  position?: Position;
+}
+
+export interface ListFeeTiersRequestInput {
+  consistency?: ConsistencyInput;
+}
+
+export interface ListFeeTiersResponse {
+  /** The rates, by tier name and then by market id. */
+  tiers: SetFeeTier[];
+  position?: Position;
+}
+
+export interface GetFeeRatesRequestInput {
+  accountId?: bigint | string;
+  marketId?: number | string;
+  consistency?: ConsistencyInput;
+}
+
+export interface GetFeeRatesResponse {
+  rates?: FeeRates;
+  /** The account's fee tier; empty if it has none. */
+  tier: string;
+  position?: Position;
+  /** The fees per unit and the bounds of an order's fee; unset if there are none. */
+  unitFees?: UnitFees;
+}
+
+export interface GetCancelTimersRequestInput {
+  accountId?: bigint | string;
+  consistency?: ConsistencyInput;
+}
+
+export interface GetCancelTimersResponse {
+  /** The time at which the dead man's switch fires, in nanoseconds since the Unix epoch; 0 if it is off. */
+  cancelAllAt: bigint;
+  /** The running cancel-on-disconnect timers, in session id order. */
+  sessions: SessionTimer[];
+  position?: Position;
+}
+
+export interface SessionTimer {
+  /** The session whose orders are cancelled; 0 means all of the account's orders. */
+  sessionId: bigint;
+  /** The time at which the timer fires unless it is renewed, in nanoseconds since the Unix epoch. */
+  cancelAt: bigint;
+  /** The lease, if the timer is a lease's. Ids from 2^63 are assigned by a node. */
+  leaseId: bigint;
+}
+
+export interface GetOrderStatesRequestInput {
+  /** 1 to 1,000 orders. */
+  orderIds?: ReadonlyArray<bigint>;
+  /** The last event to count. */
+  throughSequence?: bigint;
+  /** Only text keys that start with this text count for `latest_key`. */
+  keyPrefix?: string;
+}
+
+export interface GetOrderStatesResponse {
+  /** The orders, in request order, without those that did not exist then or that the caller may not read. */
+  orders: OrderState[];
+  /** The number of ids that the response covers. It is at least 1. If the orders have very many events, it is less than
+   * the number requested; request the others again. */
+  covered: number;
+}
+
+/** An order at a past event. */
+export interface OrderState {
+  /** The order. It has no reservation, and a trailing stop has the stop price with which it was entered. A stop order that
+   * ended without being triggered is still `waiting`. */
+  order?: Order;
+  /** The text key of the last command that entered, replaced or cancelled the order; empty if none has the prefix. */
+  latestKey: string;
+  /** The sum of price × quantity over the fills that stand, without rounding, as a decimal integer. */
+  filledValue: string;
+  /** The quantity that cancellations and corrections added to the fills below feature level 4. `order` omits it. */
+  uncountedQuantity: bigint;
+}
+
+export interface GetGatewaySessionRequestInput {
+  name?: string;
+  /** The session's principal, if it is not the caller. It requires permission to read everything. */
+  principal?: string;
+  /** Returns the data that was saved at this position, instead of the latest. */
+  savedAt?: bigint;
+  /** Omits `data` and `saved_time`. */
+  omitData?: boolean;
+  consistency?: ConsistencyInput;
+}
+
+export interface GetGatewaySessionResponse {
+  /** The connection that owns the session; 0 if there is none. */
+  owner: bigint;
+  /** The time of the claim to which the owner has not responded, in nanoseconds since the Unix epoch; 0 if there is none. */
+  contestedAt: bigint;
+  /** The event that saved `data`, or that discarded the session's data; 0 if there is none. */
+  savedAt: bigint;
+  /** The time of that event, in nanoseconds since the Unix epoch. */
+  savedTime: bigint;
+  data: string;
+  /** The ledger's time, in nanoseconds since the Unix epoch. */
+  time: bigint;
+  position?: Position;
+}
+
 export interface BookLevel {
   price: bigint;
   /** The total displayed quantity of the orders at this price. It excludes the hidden part of iceberg orders. */
@@ -7093,6 +7332,8 @@ export interface GetBookResponse {
   position?: Position;
   /** In a stream: true if the next message continues this snapshot with more levels. */
   continues: boolean;
+  /** In a stream with a `depth`: the checksum of the snapshot, as in BookChange. */
+  checksum?: number;
 }
 
 export interface GetOrderBookRequestInput {
@@ -7113,10 +7354,13 @@ export interface GetOrderBookResponse {
 
 export interface StreamBookRequestInput {
   marketId?: number | string;
+  /** The number of levels per side, up to 1,000; 0 streams the whole book. A level that leaves this depth is sent with a
+   * quantity of 0, and one that enters it is sent with its values. */
+  depth?: number;
 }
 
 export interface StreamBookResponse {
-  /** The initial snapshot of all levels. It may span several messages. */
+  /** The initial snapshot of the levels. It may span several messages. */
   snapshot?: GetBookResponse;
   /** A change after the snapshot. */
   change?: BookChange;
@@ -7140,6 +7384,12 @@ export interface BookChange {
   continues: boolean;
   /** True if the record cancelled the market's only remaining trade, so that there is no last price. */
   lastPriceCleared: boolean;
+  /** The record's time, in nanoseconds since the Unix epoch. */
+  time: bigint;
+  /** In a stream with a `depth`: the CRC-32 (as in zlib) of the best ten levels of each side, after the whole change. Its
+   * input is text such as `18720:4,18710:9|18730:5`: the integer price and quantity of the bids, and then of the asks,
+   * best price first. With a depth below ten, it covers that depth. */
+  checksum?: number;
 }
 
 export interface StreamOrderBookRequestInput {
@@ -7162,6 +7412,8 @@ export interface OrderBookChange {
   orders: OrderChange[];
   /** True if the next message continues this change. */
   continues: boolean;
+  /** The record's time, in nanoseconds since the Unix epoch. */
+  time: bigint;
 }
 
 export interface OrderChange {
@@ -7183,6 +7435,47 @@ export interface StreamTradesResponse {
   cancelledTradeIds: bigint[];
   /** Opaque text to save with `through_sequence`. Send it as the metadata `counterfoil-timeline` when you resume. */
   timeline: string;
+}
+
+export interface StreamExecutionsRequestInput {
+  accountId?: bigint | string;
+  /** The sequence from which to stream executions; 0 streams only new ones. */
+  fromSequence?: bigint;
+}
+
+export interface StreamExecutionsResponse {
+  /** The executions, in sequence order. */
+  executions: Execution[];
+  /** The last sequence that the server has scanned. */
+  throughSequence: bigint;
+  /** Opaque text to save with `through_sequence`. Send it as the metadata `counterfoil-timeline` when you resume. */
+  timeline: string;
+}
+
+/** One event's effect on an account's order, or the account's side of a trade. A rejected command has no execution. */
+export interface Execution {
+  sequence: bigint;
+  /** The event's time, in nanoseconds since the Unix epoch. */
+  time: bigint;
+  kind?: ExecutionKind;
+  marketId: number;
+  /** The order; 0 for a reported trade. */
+  orderId: bigint;
+  /** The id of the command that entered the order. */
+  clientOrderId: string;
+  /** The text key of that command; empty if it had a binary id. */
+  clientOrderKey: string;
+  side?: Side;
+  /** The order's open quantity after the event. Unset if the event is about a trade outside the book, or cancels a trade. */
+  open?: bigint;
+  /** The limit or worst price of an order that was accepted, replaced or triggered; otherwise 0. */
+  price: bigint;
+  /** The account's side of the trade that the event settles or cancels. */
+  fill?: Fill;
+  /** The reason why the order ended. */
+  endReason?: CancelReason;
+  /** The order's acceptance is archived and could not be read in time. The client's ids and `side` may be missing. */
+  detailsUnavailable: boolean;
 }
 
 /** A market's statistics for the current trading day. In a market that follows a calendar, a day lasts until the market
@@ -8460,234 +8753,6 @@ export interface GetProductionStateResponse {
   purchasesTruncated: boolean;
 }
 
-/** One account's side of a trade. */
-export interface Fill {
-  tradeId: bigint;
-  marketId: number;
-  side?: Side;
-  price: bigint;
-  quantity: bigint;
-  /** The amount paid or received before fees, in quote units. */
-  notional: bigint;
-  /** The account's fee, in quote units. A negative value is a rebate. */
-  fee: bigint;
-  /** The account's order; 0 for a reported trade. */
-  orderId: bigint;
-  /** Whether the account's order was the resting order. */
-  maker: boolean;
-  /** The time at which the trade or correction settled, in nanoseconds since the Unix epoch. */
-  time: bigint;
-  /** The trade report; 0 if the trade comes from the book. */
-  reportId: bigint;
-  /** The trade that this one corrects; otherwise 0. */
-  correctsTradeId: bigint;
-  /** True if the trade was later cancelled or replaced by a correction. */
-  cancelled: boolean;
-}
-
-export interface ListFillsRequestInput {
-  accountId?: bigint | string;
-  /** Filters by market; 0 means all markets. */
-  marketId?: number | string;
-  /** Returns fills at or after this time, in nanoseconds since the Unix epoch; 0 means no lower bound. */
-  fromTime?: bigint | Date | string;
-  /** Returns fills before this time; 0 means no upper bound. */
-  untilTime?: bigint | Date | string;
-  page?: PageInput;
-  consistency?: ConsistencyInput;
-}
-
-export interface ListFillsResponse {
-  fills: Fill[];
-  nextPageToken: string;
-  position?: Position;
-}
-
-/** A position by the average cost method: an account's balance of an asset if the request sets `by_asset`, and otherwise
- * the result of its trades in one market. Amounts are in quote units. */
-export interface MarketPosition {
-  /** By asset: the market that gives the asset's mark and currency. */
-  marketId: number;
-  /** By asset: the posted balance. By market: the quantity bought minus the quantity sold. A negative quantity is a short position. */
-  quantity: bigint;
-  /** The cost of the open quantity, before fees. Negative for a short position. */
-  cost: bigint;
-  /** The average cost, rounded to the nearest price; 0 if the quantity is 0. */
-  averagePrice: bigint;
-  /** The profit on the quantity that was closed, before fees. */
-  realised: bigint;
-  /** The value of the open quantity at `mark_price`, minus `cost`. */
-  unrealised: bigint;
-  /** The fees paid, minus rebates. */
-  fees: bigint;
-  /** The market's reference price, or else the price of its newest reported trade; at a past time, its last trade price.
-   * If the market has no such price, it is 0 by asset, and the price of the account's last fill by market. */
-  markPrice: bigint;
-  /** The market's base asset. */
-  assetId: number;
-  /** Whether the cancellation or correction of an older trade has left `cost` and `average_price` inexact, until the balance
-   * next reaches zero. `realised` + `unrealised` is still exact. */
-  costIsEstimate: boolean;
-}
-
-export interface ListPositionsRequestInput {
-  accountId?: bigint | string;
-  /** Filters by market; 0 means every market in which the account has traded. */
-  marketId?: number | string;
-  /** Returns the positions as they were just before this time, in nanoseconds since the Unix epoch; 0 means now. */
-  atTime?: bigint | Date | string;
-  consistency?: ConsistencyInput;
-  /** Lists the balances of all assets that have a market, or of the base asset of `market_id`. Transfers then count, at
-   * the mark. It cannot be combined with `at_time`. */
-  byAsset?: boolean;
-}
-
-export interface ListPositionsResponse {
-  /** The positions, in asset or market id order. */
-  positions: MarketPosition[];
-  position?: Position;
-}
-
-export interface GetTradeRequestInput {
-  tradeId?: bigint;
-  consistency?: ConsistencyInput;
-}
-
-export interface GetTradeResponse {
-  trade?: SettledTrade;
-  /** The sequence of the event that cancelled the trade; 0 if it is still valid. */
-  cancelledSequence: bigint;
-  /** The correction that replaced the trade; otherwise 0. */
-  correctionTradeId: bigint;
-  position?: Position;
-}
-
-export interface GetTradeReportRequestInput {
-  reportId?: bigint;
-  consistency?: ConsistencyInput;
-}
-
-export interface GetTradeReportResponse {
-  report?: TradeReport;
-  position?: Position;
-}
-
-export interface ListTradeReportsRequestInput {
-  /** Filters by buyer or seller. 0 means all accounts, and requires permission to read everything. */
-  accountId?: bigint | string;
-  page?: PageInput;
-  consistency?: ConsistencyInput;
-}
-
-export interface ListTradeReportsResponse {
-  reports: TradeReport[];
-  nextPageToken: string;
-  position?: Position;
-}
-
-export interface ListFeeTiersRequestInput {
-  consistency?: ConsistencyInput;
-}
-
-export interface ListFeeTiersResponse {
-  /** The rates, by tier name and then by market id. */
-  tiers: SetFeeTier[];
-  position?: Position;
-}
-
-export interface GetFeeRatesRequestInput {
-  accountId?: bigint | string;
-  marketId?: number | string;
-  consistency?: ConsistencyInput;
-}
-
-export interface GetFeeRatesResponse {
-  rates?: FeeRates;
-  /** The account's fee tier; empty if it has none. */
-  tier: string;
-  position?: Position;
-  /** The fees per unit and the bounds of an order's fee; unset if there are none. */
-  unitFees?: UnitFees;
-}
-
-export interface GetCancelTimersRequestInput {
-  accountId?: bigint | string;
-  consistency?: ConsistencyInput;
-}
-
-export interface GetCancelTimersResponse {
-  /** The time at which the dead man's switch fires, in nanoseconds since the Unix epoch; 0 if it is off. */
-  cancelAllAt: bigint;
-  /** The running cancel-on-disconnect timers, in session id order. */
-  sessions: SessionTimer[];
-  position?: Position;
-}
-
-export interface SessionTimer {
-  /** The session whose orders are cancelled; 0 means all of the account's orders. */
-  sessionId: bigint;
-  /** The time at which the timer fires unless it is renewed, in nanoseconds since the Unix epoch. */
-  cancelAt: bigint;
-  /** The lease, if the timer is a lease's. Ids from 2^63 are assigned by a node. */
-  leaseId: bigint;
-}
-
-export interface GetOrderStatesRequestInput {
-  /** 1 to 1,000 orders. */
-  orderIds?: ReadonlyArray<bigint>;
-  /** The last event to count. */
-  throughSequence?: bigint;
-  /** Only text keys that start with this text count for `latest_key`. */
-  keyPrefix?: string;
-}
-
-export interface GetOrderStatesResponse {
-  /** The orders, in request order, without those that did not exist then or that the caller may not read. */
-  orders: OrderState[];
-  /** The number of ids that the response covers. It is at least 1. If the orders have very many events, it is less than
-   * the number requested; request the others again. */
-  covered: number;
-}
-
-/** An order at a past event. */
-export interface OrderState {
-  /** The order. It has no reservation, and a trailing stop has the stop price with which it was entered. A stop order that
-   * ended without being triggered is still `waiting`. */
-  order?: Order;
-  /** The text key of the last command that entered, replaced or cancelled the order; empty if none has the prefix. */
-  latestKey: string;
-  /** The sum of price × quantity over the fills that stand, without rounding, as a decimal integer. */
-  filledValue: string;
-  /** The quantity that cancellations and corrections added to the fills below feature level 4. `order` omits it. */
-  uncountedQuantity: bigint;
-}
-
-export interface GetGatewaySessionRequestInput {
-  name?: string;
-  /** The session's principal, if it is not the caller. It requires permission to read everything. */
-  principal?: string;
-  /** Returns the data that was saved at this position, instead of the latest. */
-  savedAt?: bigint;
-  /** Omits `data` and `saved_time`. */
-  omitData?: boolean;
-  consistency?: ConsistencyInput;
-}
-
-export interface GetGatewaySessionResponse {
-  /** The connection that owns the session; 0 if there is none. */
-  owner: bigint;
-  /** The time of the claim to which the owner has not responded, in nanoseconds since the Unix epoch; 0 if there is none. */
-  contestedAt: bigint;
-  /** The event that saved `data`, or that discarded the session's data; 0 if there is none. */
-  savedAt: bigint;
-  /** The time of that event, in nanoseconds since the Unix epoch. */
-  savedTime: bigint;
-  data: string;
-  /** The ledger's time, in nanoseconds since the Unix epoch. */
-  time: bigint;
-  position?: Position;
-}
-
 /** The request and the response of each method. */
 export interface Calls {
   /** Executes one command. */
@@ -8786,6 +8851,26 @@ export interface Calls {
    * with HISTORY_LOST. Nothing is deleted from the archive, and the acceptance ends for an object that becomes intact
    * again. Requires feature level 4. */
   AcceptArchiveLoss: { request: AcceptArchiveLossRequestInput; response: AcceptArchiveLossResponse };
+  /** Lists an account's fills in a period, from the account's own side. It includes reported trades and corrections. */
+  ListFills: { request: ListFillsRequestInput; response: ListFillsResponse };
+  /** Returns an account's position and its profit and loss in each market, now or at a past time. */
+  ListPositions: { request: ListPositionsRequestInput; response: ListPositionsResponse };
+  /** Returns a settled trade of any kind, and whether it was cancelled or corrected. */
+  GetTrade: { request: GetTradeRequestInput; response: GetTradeResponse };
+  /** Returns a trade report in any state. */
+  GetTradeReport: { request: GetTradeReportRequestInput; response: GetTradeReportResponse };
+  /** Lists the trade reports that await confirmation or settlement. */
+  ListTradeReports: { request: ListTradeReportsRequestInput; response: ListTradeReportsResponse };
+  /** Lists the rates of all fee tiers. Requires permission to read everything. */
+  ListFeeTiers: { request: ListFeeTiersRequestInput; response: ListFeeTiersResponse };
+  /** Returns the fee rates that an account's next order in a market would have. */
+  GetFeeRates: { request: GetFeeRatesRequestInput; response: GetFeeRatesResponse };
+  /** Returns the state of an account's dead man's switch and of its cancel-on-disconnect timers. */
+  GetCancelTimers: { request: GetCancelTimersRequestInput; response: GetCancelTimersResponse };
+  /** Returns orders as they were at a past event, so that a reader of the event stream need not store them. */
+  GetOrderStates: { request: GetOrderStatesRequestInput; response: GetOrderStatesResponse };
+  /** Returns the owner and the saved data of a gateway's session. */
+  GetGatewaySession: { request: GetGatewaySessionRequestInput; response: GetGatewaySessionResponse };
   /** Returns the order book aggregated by price: the best `depth` levels of each side. */
   GetBook: { request: GetBookRequestInput; response: GetBookResponse };
   /** Returns the individual orders in the book, in priority order. */
@@ -8884,26 +8969,6 @@ export interface Calls {
   /** Calculates what must be made and bought (MRP) for a plant's firmed plans, optionally with a draft plan or what-if
    * demand. Does not change the ledger. */
   GetRequirements: { request: GetRequirementsRequestInput; response: GetRequirementsResponse };
-  /** Lists an account's fills in a period, from the account's own side. It includes reported trades and corrections. */
-  ListFills: { request: ListFillsRequestInput; response: ListFillsResponse };
-  /** Returns an account's position and its profit and loss in each market, now or at a past time. */
-  ListPositions: { request: ListPositionsRequestInput; response: ListPositionsResponse };
-  /** Returns a settled trade of any kind, and whether it was cancelled or corrected. */
-  GetTrade: { request: GetTradeRequestInput; response: GetTradeResponse };
-  /** Returns a trade report in any state. */
-  GetTradeReport: { request: GetTradeReportRequestInput; response: GetTradeReportResponse };
-  /** Lists the trade reports that await confirmation or settlement. */
-  ListTradeReports: { request: ListTradeReportsRequestInput; response: ListTradeReportsResponse };
-  /** Lists the rates of all fee tiers. Requires permission to read everything. */
-  ListFeeTiers: { request: ListFeeTiersRequestInput; response: ListFeeTiersResponse };
-  /** Returns the fee rates that an account's next order in a market would have. */
-  GetFeeRates: { request: GetFeeRatesRequestInput; response: GetFeeRatesResponse };
-  /** Returns the state of an account's dead man's switch and of its cancel-on-disconnect timers. */
-  GetCancelTimers: { request: GetCancelTimersRequestInput; response: GetCancelTimersResponse };
-  /** Returns orders as they were at a past event, so that a reader of the event stream need not store them. */
-  GetOrderStates: { request: GetOrderStatesRequestInput; response: GetOrderStatesResponse };
-  /** Returns the owner and the saved data of a gateway's session. */
-  GetGatewaySession: { request: GetGatewaySessionRequestInput; response: GetGatewaySessionResponse };
 }
 
 /** The request and the response of each method. */
@@ -8918,6 +8983,8 @@ export interface Streams {
   StreamOrderBook: { request: StreamOrderBookRequestInput; response: StreamOrderBookResponse };
   /** Streams a market's trades as they occur. */
   StreamTrades: { request: StreamTradesRequestInput; response: StreamTradesResponse };
+  /** Streams every change to an account's orders, and its fills, with the ids that the client gave the orders. */
+  StreamExecutions: { request: StreamExecutionsRequestInput; response: StreamExecutionsResponse };
   /** Streams a market's statistics: the current values, then an update after each change, at most four times per second. */
   StreamStatistics: { request: StreamStatisticsRequestInput; response: StreamStatisticsResponse };
   /** Streams the candles from a given time, then each candle that changes, at most four times per second. */

@@ -83,13 +83,16 @@ subscriptions! {
     stream_trades(StreamTradesRequest) -> StreamTradesResponse, |request, message| {
         request.from_sequence = message.through_sequence.saturating_add(1);
     }, from_sequence;
+    stream_executions(StreamExecutionsRequest) -> StreamExecutionsResponse, |request, message| {
+        request.from_sequence = message.through_sequence.saturating_add(1);
+    }, from_sequence;
     stream_candles(StreamCandlesRequest) -> StreamCandlesResponse, |request, message| {
         request.from_time = message.candles.last().map_or(request.from_time, |candle| candle.time);
     };
 }
 
-/// A market data stream that fails over to another node automatically. Trades resume without gaps or duplicates,
-/// candles resume with the last candle delivered, and books and statistics resume with a new snapshot.
+/// A market data stream that fails over to another node automatically. Trades and executions resume without gaps or
+/// duplicates, candles resume with the last candle delivered, and books and statistics resume with a new snapshot.
 #[derive(Debug)]
 pub struct Feed<S: Subscription> {
     client: Client,

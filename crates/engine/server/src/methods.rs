@@ -128,6 +128,7 @@ pub const RPCS: &[Rpc] = &[
     ("/counterfoil.v1.MarketDataService/StreamBook", Purpose::Read, Kind::Stream),
     ("/counterfoil.v1.MarketDataService/StreamOrderBook", Purpose::Read, Kind::Stream),
     ("/counterfoil.v1.MarketDataService/StreamTrades", Purpose::Read, Kind::Stream),
+    ("/counterfoil.v1.MarketDataService/StreamExecutions", Purpose::Read, Kind::Stream),
     ("/counterfoil.v1.MarketDataService/GetStatistics", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.MarketDataService/StreamStatistics", Purpose::Read, Kind::Stream),
     ("/counterfoil.v1.MarketDataService/ListTickers", Purpose::Read, Kind::Call),

@@ -230,6 +230,7 @@ display_names! {
     source(Source, "SOURCE");
     stock_move(StockMoveKind, "STOCK_MOVE_KIND");
     cancel_reason(CancelReason, "CANCEL_REASON");
+    execution_kind(ExecutionKind, "EXECUTION_KIND");
 }
 
 /// Formats an order's status with its cancel reason, if any: `cancelled, self-trade`.

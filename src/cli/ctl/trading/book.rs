@@ -34,7 +34,7 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
         return Ok(());
     }
     // Use the book stream, because the event stream shows a trader only their own orders.
-    let mut changes = context.client.feed(api::StreamBookRequest { market_id: market.market.market_id });
+    let mut changes = context.client.feed(api::StreamBookRequest { market_id: market.market.market_id, depth: 0 });
     loop {
         let sequence = match changes.next().await?.update {
             Some(Update::Snapshot(book)) => sequence_of(book.position),

@@ -2,6 +2,7 @@
 
 pub mod book;
 mod candles;
+mod executions;
 pub mod fee_tier;
 mod hours;
 pub mod market;

@@ -1,6 +1,6 @@
 //! `ctl trade`: lists and streams trades, and lists an account's fills.
 
-use super::trade_capture;
+use super::{executions, trade_capture};
 use crate::cli::ctl::base::{Account, CliError, Context, ListArgs, Period, words};
 use crate::cli::table::{HIDDEN, Table, into_rows, nonzero, time};
 use crate::client::api;
@@ -41,6 +41,8 @@ pub enum Verb {
         #[command(flatten)]
         list: ListArgs,
     },
+    /// Stream the changes to an account's orders, and its fills, until interrupted
+    Executions(executions::Args),
     #[command(flatten)]
     Capture(trade_capture::Verb),
 }
@@ -63,6 +65,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 api::ListFillsRequest { account_id, market_id, from_time, until_time, page: None, consistency };
             context.list(request, &list.page, print_fills).await
         }
+        Verb::Executions(args) => executions::run(context, args).await,
         Verb::Capture(verb) => trade_capture::run(context, verb).await,
     }
 }

@@ -1,13 +1,36 @@
 from counterfoil.v1 import events_pb2 as _events_pb2
 from counterfoil.v1 import options_pb2 as _options_pb2
 from counterfoil.v1 import queries_pb2 as _queries_pb2
+from counterfoil.v1 import trading_queries_pb2 as _trading_queries_pb2
 from counterfoil.v1 import types_pb2 as _types_pb2
 from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
 from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Mapping, Optional as _Optional, Union as _Union
 
 DESCRIPTOR: _descriptor.FileDescriptor
+
+class ExecutionKind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    EXECUTION_KIND_UNSPECIFIED: _ClassVar[ExecutionKind]
+    EXECUTION_KIND_ACCEPTED: _ClassVar[ExecutionKind]
+    EXECUTION_KIND_FILL: _ClassVar[ExecutionKind]
+    EXECUTION_KIND_REPLACED: _ClassVar[ExecutionKind]
+    EXECUTION_KIND_TRIGGERED: _ClassVar[ExecutionKind]
+    EXECUTION_KIND_REDUCED: _ClassVar[ExecutionKind]
+    EXECUTION_KIND_ENDED: _ClassVar[ExecutionKind]
+    EXECUTION_KIND_TRADE_SETTLED: _ClassVar[ExecutionKind]
+    EXECUTION_KIND_TRADE_CANCELLED: _ClassVar[ExecutionKind]
+EXECUTION_KIND_UNSPECIFIED: ExecutionKind
+EXECUTION_KIND_ACCEPTED: ExecutionKind
+EXECUTION_KIND_FILL: ExecutionKind
+EXECUTION_KIND_REPLACED: ExecutionKind
+EXECUTION_KIND_TRIGGERED: ExecutionKind
+EXECUTION_KIND_REDUCED: ExecutionKind
+EXECUTION_KIND_ENDED: ExecutionKind
+EXECUTION_KIND_TRADE_SETTLED: ExecutionKind
+EXECUTION_KIND_TRADE_CANCELLED: ExecutionKind
 
 class BookLevel(_message.Message):
     __slots__ = ("price", "quantity", "order_count")
@@ -46,20 +69,22 @@ class GetBookRequest(_message.Message):
     def __init__(self, market_id: _Optional[int] = ..., depth: _Optional[int] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ...) -> None: ...
 
 class GetBookResponse(_message.Message):
-    __slots__ = ("bids", "asks", "last_price", "phase", "position", "continues")
+    __slots__ = ("bids", "asks", "last_price", "phase", "position", "continues", "checksum")
     BIDS_FIELD_NUMBER: _ClassVar[int]
     ASKS_FIELD_NUMBER: _ClassVar[int]
     LAST_PRICE_FIELD_NUMBER: _ClassVar[int]
     PHASE_FIELD_NUMBER: _ClassVar[int]
     POSITION_FIELD_NUMBER: _ClassVar[int]
     CONTINUES_FIELD_NUMBER: _ClassVar[int]
+    CHECKSUM_FIELD_NUMBER: _ClassVar[int]
     bids: _containers.RepeatedCompositeFieldContainer[BookLevel]
     asks: _containers.RepeatedCompositeFieldContainer[BookLevel]
     last_price: int
     phase: _types_pb2.Phase
     position: _types_pb2.Position
     continues: bool
-    def __init__(self, bids: _Optional[_Iterable[_Union[BookLevel, _Mapping]]] = ..., asks: _Optional[_Iterable[_Union[BookLevel, _Mapping]]] = ..., last_price: _Optional[int] = ..., phase: _Optional[_Union[_types_pb2.Phase, str]] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ..., continues: bool = ...) -> None: ...
+    checksum: int
+    def __init__(self, bids: _Optional[_Iterable[_Union[BookLevel, _Mapping]]] = ..., asks: _Optional[_Iterable[_Union[BookLevel, _Mapping]]] = ..., last_price: _Optional[int] = ..., phase: _Optional[_Union[_types_pb2.Phase, str]] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ..., continues: bool = ..., checksum: _Optional[int] = ...) -> None: ...
 
 class GetOrderBookRequest(_message.Message):
     __slots__ = ("market_id", "limit", "consistency")
@@ -84,10 +109,12 @@ class GetOrderBookResponse(_message.Message):
     def __init__(self, bids: _Optional[_Iterable[_Union[BookOrder, _Mapping]]] = ..., asks: _Optional[_Iterable[_Union[BookOrder, _Mapping]]] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ..., continues: bool = ...) -> None: ...
 
 class StreamBookRequest(_message.Message):
-    __slots__ = ("market_id",)
+    __slots__ = ("market_id", "depth")
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
+    DEPTH_FIELD_NUMBER: _ClassVar[int]
     market_id: int
-    def __init__(self, market_id: _Optional[int] = ...) -> None: ...
+    depth: int
+    def __init__(self, market_id: _Optional[int] = ..., depth: _Optional[int] = ...) -> None: ...
 
 class StreamBookResponse(_message.Message):
     __slots__ = ("snapshot", "change")
@@ -98,7 +125,7 @@ class StreamBookResponse(_message.Message):
     def __init__(self, snapshot: _Optional[_Union[GetBookResponse, _Mapping]] = ..., change: _Optional[_Union[BookChange, _Mapping]] = ...) -> None: ...
 
 class BookChange(_message.Message):
-    __slots__ = ("sequence", "previous_sequence", "bids", "asks", "last_price", "phase", "continues", "last_price_cleared")
+    __slots__ = ("sequence", "previous_sequence", "bids", "asks", "last_price", "phase", "continues", "last_price_cleared", "time", "checksum")
     SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     PREVIOUS_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     BIDS_FIELD_NUMBER: _ClassVar[int]
@@ -107,6 +134,8 @@ class BookChange(_message.Message):
     PHASE_FIELD_NUMBER: _ClassVar[int]
     CONTINUES_FIELD_NUMBER: _ClassVar[int]
     LAST_PRICE_CLEARED_FIELD_NUMBER: _ClassVar[int]
+    TIME_FIELD_NUMBER: _ClassVar[int]
+    CHECKSUM_FIELD_NUMBER: _ClassVar[int]
     sequence: int
     previous_sequence: int
     bids: _containers.RepeatedCompositeFieldContainer[BookLevel]
@@ -115,7 +144,9 @@ class BookChange(_message.Message):
     phase: _types_pb2.Phase
     continues: bool
     last_price_cleared: bool
-    def __init__(self, sequence: _Optional[int] = ..., previous_sequence: _Optional[int] = ..., bids: _Optional[_Iterable[_Union[BookLevel, _Mapping]]] = ..., asks: _Optional[_Iterable[_Union[BookLevel, _Mapping]]] = ..., last_price: _Optional[int] = ..., phase: _Optional[_Union[_types_pb2.Phase, str]] = ..., continues: bool = ..., last_price_cleared: bool = ...) -> None: ...
+    time: int
+    checksum: int
+    def __init__(self, sequence: _Optional[int] = ..., previous_sequence: _Optional[int] = ..., bids: _Optional[_Iterable[_Union[BookLevel, _Mapping]]] = ..., asks: _Optional[_Iterable[_Union[BookLevel, _Mapping]]] = ..., last_price: _Optional[int] = ..., phase: _Optional[_Union[_types_pb2.Phase, str]] = ..., continues: bool = ..., last_price_cleared: bool = ..., time: _Optional[int] = ..., checksum: _Optional[int] = ...) -> None: ...
 
 class StreamOrderBookRequest(_message.Message):
     __slots__ = ("market_id",)
@@ -132,16 +163,18 @@ class StreamOrderBookResponse(_message.Message):
     def __init__(self, snapshot: _Optional[_Union[GetOrderBookResponse, _Mapping]] = ..., change: _Optional[_Union[OrderBookChange, _Mapping]] = ...) -> None: ...
 
 class OrderBookChange(_message.Message):
-    __slots__ = ("sequence", "previous_sequence", "orders", "continues")
+    __slots__ = ("sequence", "previous_sequence", "orders", "continues", "time")
     SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     PREVIOUS_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
     ORDERS_FIELD_NUMBER: _ClassVar[int]
     CONTINUES_FIELD_NUMBER: _ClassVar[int]
+    TIME_FIELD_NUMBER: _ClassVar[int]
     sequence: int
     previous_sequence: int
     orders: _containers.RepeatedCompositeFieldContainer[OrderChange]
     continues: bool
-    def __init__(self, sequence: _Optional[int] = ..., previous_sequence: _Optional[int] = ..., orders: _Optional[_Iterable[_Union[OrderChange, _Mapping]]] = ..., continues: bool = ...) -> None: ...
+    time: int
+    def __init__(self, sequence: _Optional[int] = ..., previous_sequence: _Optional[int] = ..., orders: _Optional[_Iterable[_Union[OrderChange, _Mapping]]] = ..., continues: bool = ..., time: _Optional[int] = ...) -> None: ...
 
 class OrderChange(_message.Message):
     __slots__ = ("order", "requeued")
@@ -170,6 +203,54 @@ class StreamTradesResponse(_message.Message):
     cancelled_trade_ids: _containers.RepeatedScalarFieldContainer[int]
     timeline: str
     def __init__(self, trades: _Optional[_Iterable[_Union[_events_pb2.Trade, _Mapping]]] = ..., through_sequence: _Optional[int] = ..., cancelled_trade_ids: _Optional[_Iterable[int]] = ..., timeline: _Optional[str] = ...) -> None: ...
+
+class StreamExecutionsRequest(_message.Message):
+    __slots__ = ("account_id", "from_sequence")
+    ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
+    FROM_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    account_id: int
+    from_sequence: int
+    def __init__(self, account_id: _Optional[int] = ..., from_sequence: _Optional[int] = ...) -> None: ...
+
+class StreamExecutionsResponse(_message.Message):
+    __slots__ = ("executions", "through_sequence", "timeline")
+    EXECUTIONS_FIELD_NUMBER: _ClassVar[int]
+    THROUGH_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    TIMELINE_FIELD_NUMBER: _ClassVar[int]
+    executions: _containers.RepeatedCompositeFieldContainer[Execution]
+    through_sequence: int
+    timeline: str
+    def __init__(self, executions: _Optional[_Iterable[_Union[Execution, _Mapping]]] = ..., through_sequence: _Optional[int] = ..., timeline: _Optional[str] = ...) -> None: ...
+
+class Execution(_message.Message):
+    __slots__ = ("sequence", "time", "kind", "market_id", "order_id", "client_order_id", "client_order_key", "side", "open", "price", "fill", "end_reason", "details_unavailable")
+    SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    TIME_FIELD_NUMBER: _ClassVar[int]
+    KIND_FIELD_NUMBER: _ClassVar[int]
+    MARKET_ID_FIELD_NUMBER: _ClassVar[int]
+    ORDER_ID_FIELD_NUMBER: _ClassVar[int]
+    CLIENT_ORDER_ID_FIELD_NUMBER: _ClassVar[int]
+    CLIENT_ORDER_KEY_FIELD_NUMBER: _ClassVar[int]
+    SIDE_FIELD_NUMBER: _ClassVar[int]
+    OPEN_FIELD_NUMBER: _ClassVar[int]
+    PRICE_FIELD_NUMBER: _ClassVar[int]
+    FILL_FIELD_NUMBER: _ClassVar[int]
+    END_REASON_FIELD_NUMBER: _ClassVar[int]
+    DETAILS_UNAVAILABLE_FIELD_NUMBER: _ClassVar[int]
+    sequence: int
+    time: int
+    kind: ExecutionKind
+    market_id: int
+    order_id: int
+    client_order_id: bytes
+    client_order_key: str
+    side: _types_pb2.Side
+    open: int
+    price: int
+    fill: _trading_queries_pb2.Fill
+    end_reason: _types_pb2.CancelReason
+    details_unavailable: bool
+    def __init__(self, sequence: _Optional[int] = ..., time: _Optional[int] = ..., kind: _Optional[_Union[ExecutionKind, str]] = ..., market_id: _Optional[int] = ..., order_id: _Optional[int] = ..., client_order_id: _Optional[bytes] = ..., client_order_key: _Optional[str] = ..., side: _Optional[_Union[_types_pb2.Side, str]] = ..., open: _Optional[int] = ..., price: _Optional[int] = ..., fill: _Optional[_Union[_trading_queries_pb2.Fill, _Mapping]] = ..., end_reason: _Optional[_Union[_types_pb2.CancelReason, str]] = ..., details_unavailable: bool = ...) -> None: ...
 
 class MarketStatistics(_message.Message):
     __slots__ = ("market_id", "phase", "last_price", "best_bid", "best_ask", "day", "previous_close", "auction", "last_24_hours", "day_starts_at", "details_unavailable")

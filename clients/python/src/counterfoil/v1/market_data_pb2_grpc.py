@@ -6,7 +6,8 @@ from counterfoil.v1 import market_data_pb2 as counterfoil_dot_v1_dot_market__dat
 
 
 class MarketDataServiceStub(object):
-    """Provides order books, trades, daily statistics and candles, as snapshots and as streams.
+    """Provides order books, trades, daily statistics and candles, as snapshots and as streams, and streams an account's own
+    orders and fills.
     """
 
     def __init__(self, channel):
@@ -40,6 +41,11 @@ class MarketDataServiceStub(object):
                 request_serializer=counterfoil_dot_v1_dot_market__data__pb2.StreamTradesRequest.SerializeToString,
                 response_deserializer=counterfoil_dot_v1_dot_market__data__pb2.StreamTradesResponse.FromString,
                 )
+        self.StreamExecutions = channel.unary_stream(
+                '/counterfoil.v1.MarketDataService/StreamExecutions',
+                request_serializer=counterfoil_dot_v1_dot_market__data__pb2.StreamExecutionsRequest.SerializeToString,
+                response_deserializer=counterfoil_dot_v1_dot_market__data__pb2.StreamExecutionsResponse.FromString,
+                )
         self.GetStatistics = channel.unary_unary(
                 '/counterfoil.v1.MarketDataService/GetStatistics',
                 request_serializer=counterfoil_dot_v1_dot_market__data__pb2.GetStatisticsRequest.SerializeToString,
@@ -68,7 +74,8 @@ class MarketDataServiceStub(object):
 
 
 class MarketDataServiceServicer(object):
-    """Provides order books, trades, daily statistics and candles, as snapshots and as streams.
+    """Provides order books, trades, daily statistics and candles, as snapshots and as streams, and streams an account's own
+    orders and fills.
     """
 
     def GetBook(self, request, context):
@@ -101,6 +108,13 @@ class MarketDataServiceServicer(object):
 
     def StreamTrades(self, request, context):
         """Streams a market's trades as they occur.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def StreamExecutions(self, request, context):
+        """Streams every change to an account's orders, and its fills, with the ids that the client gave the orders.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -169,6 +183,11 @@ def add_MarketDataServiceServicer_to_server(servicer, server):
                     request_deserializer=counterfoil_dot_v1_dot_market__data__pb2.StreamTradesRequest.FromString,
                     response_serializer=counterfoil_dot_v1_dot_market__data__pb2.StreamTradesResponse.SerializeToString,
             ),
+            'StreamExecutions': grpc.unary_stream_rpc_method_handler(
+                    servicer.StreamExecutions,
+                    request_deserializer=counterfoil_dot_v1_dot_market__data__pb2.StreamExecutionsRequest.FromString,
+                    response_serializer=counterfoil_dot_v1_dot_market__data__pb2.StreamExecutionsResponse.SerializeToString,
+            ),
             'GetStatistics': grpc.unary_unary_rpc_method_handler(
                     servicer.GetStatistics,
                     request_deserializer=counterfoil_dot_v1_dot_market__data__pb2.GetStatisticsRequest.FromString,
@@ -202,7 +221,8 @@ def add_MarketDataServiceServicer_to_server(servicer, server):
 
  # This class is part of an EXPERIMENTAL API.
 class MarketDataService(object):
-    """Provides order books, trades, daily statistics and candles, as snapshots and as streams.
+    """Provides order books, trades, daily statistics and candles, as snapshots and as streams, and streams an account's own
+    orders and fills.
     """
 
     @staticmethod
@@ -287,6 +307,23 @@ class MarketDataService(object):
         return grpc.experimental.unary_stream(request, target, '/counterfoil.v1.MarketDataService/StreamTrades',
             counterfoil_dot_v1_dot_market__data__pb2.StreamTradesRequest.SerializeToString,
             counterfoil_dot_v1_dot_market__data__pb2.StreamTradesResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def StreamExecutions(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_stream(request, target, '/counterfoil.v1.MarketDataService/StreamExecutions',
+            counterfoil_dot_v1_dot_market__data__pb2.StreamExecutionsRequest.SerializeToString,
+            counterfoil_dot_v1_dot_market__data__pb2.StreamExecutionsResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

@@ -131,6 +131,7 @@ required_permission! {
     StreamBookRequest { |it| market(it.market_id) }
     StreamOrderBookRequest { |it| market(it.market_id) }
     StreamTradesRequest { |it| market(it.market_id) }
+    StreamExecutionsRequest { |it| account(it.account_id, Permission::AnyRole) }
     GetStatisticsRequest { |it| market(it.market_id) }
     StreamStatisticsRequest { |it| market(it.market_id) }
     ListTickersRequest { |_| Permission::AnyRole }

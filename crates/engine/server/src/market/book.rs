@@ -7,7 +7,7 @@ use counterfoil_core::command::OrderTerms;
 use counterfoil_core::event::{EventBody, ExecType, OrderTriggered, RecordView};
 use counterfoil_core::ledger::records::Order;
 use counterfoil_core::trading::BookLevel;
-use counterfoil_core::types::{AccountId, MarketId, OrderId, Phase, Price, Quantity, Sequence, Side};
+use counterfoil_core::types::{AccountId, MarketId, OrderId, Phase, Price, Quantity, Sequence, Side, Timestamp};
 
 /// A resting order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -42,6 +42,8 @@ pub struct OrderChange {
 pub struct BookChange {
     /// The record's last event.
     pub sequence: Sequence,
+    /// The record's time.
+    pub time: Timestamp,
     /// The changed orders, each listed once. Newly queued orders come last, in queue order.
     pub orders: Vec<OrderChange>,
     /// The new state of each changed level. A quantity of zero means that the level was removed.
@@ -191,7 +193,7 @@ impl BookProjection {
                 }
             }
         }
-        self.settle(record.last_sequence(), last_price, phase)
+        self.settle(record, last_price, phase)
     }
 
     /// Moves an order to the back of the queue at its price.
@@ -222,7 +224,12 @@ impl BookProjection {
     }
 
     /// Converts the touched orders into order changes and level changes.
-    fn settle(&mut self, sequence: Sequence, last_price: Option<Price>, phase: Option<Phase>) -> Option<BookChange> {
+    fn settle(
+        &mut self,
+        record: RecordView<'_>,
+        last_price: Option<Price>,
+        phase: Option<Phase>,
+    ) -> Option<BookChange> {
         let mut orders = Vec::with_capacity(self.touched.len());
         let mut levels = BTreeSet::new();
         // Drop the map instead of clearing it: a cleared map keeps its capacity, and clearing a large map per record is
@@ -252,7 +259,14 @@ impl BookProjection {
             return None;
         }
         let levels = levels.into_iter().map(|(side, price)| (side, self.level(side, price))).collect();
-        Some(BookChange { sequence, orders, levels, last_price, phase })
+        Some(BookChange {
+            sequence: record.last_sequence(),
+            time: record.stamp.time,
+            orders,
+            levels,
+            last_price,
+            phase,
+        })
     }
 
     fn side_mut(&mut self, side: Side) -> &mut BTreeMap<Price, Level> {
@@ -311,7 +325,7 @@ mod tests {
     };
     use counterfoil_core::event::{Event, OrderCancelled, Record};
     use counterfoil_core::fixture::{ANN, BOB, BOLT_USD, Exchange};
-    use counterfoil_core::types::{CancelReason, LogIndex, SelfTradePrevention, Stamp, Term, TimeInForce, Timestamp};
+    use counterfoil_core::types::{CancelReason, LogIndex, SelfTradePrevention, Stamp, Term, TimeInForce};
 
     /// A book as a client maintains it, from only the snapshot and the changes.
     #[derive(Debug, Default, PartialEq, Eq)]

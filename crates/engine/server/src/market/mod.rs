@@ -3,11 +3,14 @@
 //! A book stream is a snapshot of the live state at some sequence, followed by a projection of the journal after that
 //! sequence. It therefore has no gaps, and every node serves the same data. `book` is the projection, `streams` serves
 //! books and trades, and `minutes` and `candles` aggregate trades for `candle_queries` and `statistics`. `revisions`
-//! finds the trades that were cancelled or corrected.
+//! finds the trades that were cancelled or corrected. `depth` limits a book stream to its best levels, and `executions`
+//! streams an account's own orders and fills.
 
 mod book;
 mod candle_queries;
 mod candles;
+mod depth;
+mod executions;
 mod hours;
 mod minutes;
 pub mod revisions;
@@ -115,6 +118,7 @@ fn book_by_price(ledger: &Ledger, market: MarketId, depth: usize) -> Option<pb::
         phase: i32::from(phase.number()),
         position: None,
         continues: false,
+        checksum: None,
     })
 }
 
@@ -179,6 +183,17 @@ impl MarketData {
         let start = Box::pin(reader.check(&self.ancestry, &self.reads, &self.history, call.req.from_sequence)).await?;
         let timeline = start.metadata()?;
         Ok(self.trade_stream(call, start).await?.into_resumable_response(timeline))
+    }
+
+    pub(crate) async fn stream_executions(
+        &self,
+        request: Request<pb::StreamExecutionsRequest>,
+    ) -> Result<Response<ResponseStream<pb::StreamExecutionsResponse>>, Status> {
+        let reader = ReaderTimeline::of(request.metadata());
+        let call = Authorized::of(request)?;
+        let start = Box::pin(reader.check(&self.ancestry, &self.reads, &self.history, call.req.from_sequence)).await?;
+        let timeline = start.metadata()?;
+        Ok(self.execution_stream(call, start).await?.into_resumable_response(timeline))
     }
 
     pub(crate) async fn get_statistics(

@@ -7,12 +7,13 @@ use futures::Stream;
 use tonic::Status;
 
 use super::book::{BookChange, BookProjection, OrderChange, RestingOrder};
+use super::depth::DepthView;
 use super::shared_books::BookChanges;
 use super::{MarketData, level, no_market};
 use crate::authorized::Authorized;
 use crate::errors::ApiError;
 use crate::filter::Subject;
-use crate::limits::{SCAN_ORDERS_MAX, STREAM_MESSAGE_ITEMS_MAX};
+use crate::limits::{BOOK_DEPTH_MAX, SCAN_ORDERS_MAX, STREAM_MESSAGE_ITEMS_MAX};
 use crate::position::StreamStart;
 use crate::progress::{Item, Progress};
 use crate::reads::StateRead;
@@ -130,19 +131,30 @@ impl MarketData {
     ) -> Result<ResponseStream<pb::StreamBookResponse>, ApiError> {
         use pb::stream_book_response::Update;
         let market = request::market_id(call.req.market_id, "market_id")?;
-        let (snapshot, feed) = self.follow(market, |book, side| book.levels(side).map(level).collect()).await?;
-        let first = in_parts(snapshot.bids, snapshot.asks, |bids, asks, continues| {
+        let depth = request::size(call.req.depth, "depth", 0, BOOK_DEPTH_MAX)?;
+        let (snapshot, feed) = self.follow(market, |book, side| book.levels(side).collect()).await?;
+        let (view, bids, asks) = if depth == 0 {
+            (None, snapshot.bids, snapshot.asks)
+        } else {
+            let view = DepthView::new(depth, snapshot.bids, snapshot.asks);
+            let (bids, asks) = (view.levels(Side::Buy).collect(), view.levels(Side::Sell).collect());
+            (Some(view), bids, asks)
+        };
+        let first = in_parts(bids, asks, |bids, asks, continues| {
             Update::Snapshot(pb::GetBookResponse {
-                bids,
-                asks,
+                bids: bids.into_iter().map(level).collect(),
+                asks: asks.into_iter().map(level).collect(),
                 last_price: snapshot.last_price.map_or(0, |price| price.0),
                 phase: snapshot.phase,
                 position: Some(snapshot.position),
                 continues,
+                checksum: view.as_ref().map(DepthView::checksum),
             })
         });
         let resume = feed.resume.clone();
-        let responses = responses(updates(first, feed, book_change), |it| pb::StreamBookResponse { update: Some(it) });
+        let mut changes = LevelChanges { view, previous: Sequence(snapshot.position.sequence) };
+        let updates = updates(first, feed, move |change, _| changes.messages(change));
+        let responses = responses(updates, |it| pb::StreamBookResponse { update: Some(it) });
         Ok(call.answer(responses).with_read_timeout(self.config.slow_reader_timeout, resume))
     }
 
@@ -223,10 +235,10 @@ fn trades_response(updates: Vec<TradeUpdate>, through: Sequence, timeline: Strin
 fn updates<U: Send + 'static>(
     first: Vec<U>,
     feed: BookFeed,
-    change: impl Fn(&BookChange, Sequence) -> Vec<U> + Send + 'static,
+    change: impl FnMut(&BookChange, Sequence) -> Vec<U> + Send + 'static,
 ) -> impl Stream<Item = Result<U, ApiError>> + Send + 'static {
     let parts = VecDeque::from(first);
-    futures::stream::unfold((parts, Some(feed), change), async |(mut parts, feed, change)| {
+    futures::stream::unfold((parts, Some(feed), change), async |(mut parts, feed, mut change)| {
         let mut feed = feed?;
         while parts.is_empty() {
             match feed.changes.next().await {
@@ -271,23 +283,43 @@ fn previous_of_part(part: usize, change: &BookChange, previous: Sequence) -> u64
     if part == 0 { previous.0 } else { change.sequence.0 }
 }
 
-fn book_change(change: &BookChange, previous: Sequence) -> Vec<pb::stream_book_response::Update> {
-    let of = |side| change.levels.iter().filter(move |(of, _)| *of == side).map(|(_, it)| level(*it)).collect();
-    let parts = in_parts(of(Side::Buy), of(Side::Sell), |bids, asks, continues| pb::BookChange {
-        sequence: change.sequence.0,
-        previous_sequence: 0,
-        bids,
-        asks,
-        last_price: change.last_price.map_or(0, |price| price.0),
-        last_price_cleared: change.last_price == Some(Price(0)),
-        phase: change.phase.map_or(0, |phase| i32::from(phase.number())),
-        continues,
-    });
-    let parts = parts.into_iter().enumerate().map(|(part_index, part)| pb::BookChange {
-        previous_sequence: previous_of_part(part_index, change, previous),
-        ..part
-    });
-    parts.map(pb::stream_book_response::Update::Change).collect()
+/// Converts the changes of a book by price for one stream.
+struct LevelChanges {
+    /// `None` if the stream shows the whole book.
+    view: Option<DepthView>,
+    /// The sequence of the snapshot or change that was last sent.
+    previous: Sequence,
+}
+
+impl LevelChanges {
+    /// Returns the messages for a change. There are none if the stream does not show it.
+    fn messages(&mut self, change: &BookChange) -> Vec<pb::stream_book_response::Update> {
+        let shown = self.view.as_mut().map(|view| view.apply(change));
+        if shown.as_ref().is_some_and(Vec::is_empty) && change.last_price.is_none() && change.phase.is_none() {
+            return Vec::new();
+        }
+        let levels = shown.as_ref().unwrap_or(&change.levels);
+        let previous = std::mem::replace(&mut self.previous, change.sequence);
+        let checksum = self.view.as_ref().map(DepthView::checksum);
+        let of = |side| levels.iter().filter(move |(of, _)| *of == side).map(|(_, it)| level(*it)).collect();
+        let parts = in_parts(of(Side::Buy), of(Side::Sell), |bids, asks, continues| pb::BookChange {
+            sequence: change.sequence.0,
+            previous_sequence: 0,
+            bids,
+            asks,
+            last_price: change.last_price.map_or(0, |price| price.0),
+            last_price_cleared: change.last_price == Some(Price(0)),
+            phase: change.phase.map_or(0, |phase| i32::from(phase.number())),
+            continues,
+            time: change.time.0,
+            checksum,
+        });
+        let parts = parts.into_iter().enumerate().map(|(part_index, part)| pb::BookChange {
+            previous_sequence: previous_of_part(part_index, change, previous),
+            ..part
+        });
+        parts.map(pb::stream_book_response::Update::Change).collect()
+    }
 }
 
 fn order_book_change(change: &BookChange, previous: Sequence) -> Vec<pb::stream_order_book_response::Update> {
@@ -298,6 +330,7 @@ fn order_book_change(change: &BookChange, previous: Sequence) -> Vec<pb::stream_
         previous_sequence: 0,
         orders,
         continues,
+        time: change.time.0,
     });
     let parts = parts.into_iter().enumerate().map(|(part_index, part)| pb::OrderBookChange {
         previous_sequence: previous_of_part(part_index, change, previous),

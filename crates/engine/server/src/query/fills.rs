@@ -5,13 +5,14 @@ use std::ops::RangeInclusive;
 use super::Queries;
 use super::trades::creation;
 use super::walk::page_within;
+use crate::convert::executions::fill;
 use crate::errors::ApiError;
 use crate::history::{HistoryReader, Keys, ReadFault};
 use crate::paging::PageQuery;
 use counterfoil_core::event::{EventBody, SettledTrade};
-use counterfoil_core::types::{AccountId, MarketId, Sequence, Side, Timestamp};
+use counterfoil_core::types::{AccountId, MarketId, Sequence, Timestamp};
 use counterfoil_core::{Ledger, Record};
-use counterfoil_proto::convert::{ToWire, request};
+use counterfoil_proto::convert::request;
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 
@@ -58,31 +59,6 @@ fn page_of_fills(
     let in_market = market.map(|market| HistoryKey::FillsOf(account, market));
     let keys = Keys::narrowed(HistoryKey::TradesOf(account), in_market, indexed_after);
     page_within(reading, keys, page, range, convert_event)
-}
-
-/// Returns an account's side of a trade that settled at `time`. An account never trades with itself.
-fn fill(trade: &SettledTrade, time: Timestamp, account: AccountId) -> pb::Fill {
-    let terms = trade.terms;
-    let (side, order, fee) = if account == terms.buyer {
-        (Side::Buy, trade.buy_order, terms.fees.buyer)
-    } else {
-        (Side::Sell, trade.sell_order, terms.fees.seller)
-    };
-    pb::Fill {
-        trade_id: trade.id.0,
-        market_id: terms.market.0,
-        side: side.to_wire(),
-        price: terms.price.0,
-        quantity: terms.quantity.0,
-        notional: terms.notional.0.unsigned_abs(),
-        fee: fee.0,
-        order_id: order.0,
-        maker: trade.taker_side == Some(side.opposite()),
-        time: time.0,
-        report_id: trade.report.0,
-        corrects_trade_id: trade.corrects.0,
-        cancelled: false,
-    }
 }
 
 #[cfg(test)]

@@ -10,6 +10,7 @@ use super::transfers::{command_record, not_found};
 use super::walk::walk;
 use crate::auth::authenticate::Caller;
 use crate::auth::redact::Viewer;
+use crate::convert::executions::client_order_key;
 use crate::convert::state;
 use crate::errors::ApiError;
 use crate::history::{Creation, EventReader, HistoryReader, Keys, ReadFault, Scan};
@@ -18,9 +19,9 @@ use crate::paging::{Cursor, PageQuery};
 use counterfoil_core::command::{CommandKey, OrderRef, OrderTerms, Scope};
 use counterfoil_core::event::EventBody;
 use counterfoil_core::ledger::records::Order;
-use counterfoil_core::types::{AccountId, CommandId, MarketId, OrderId, Price, Quantity, Sequence, Side};
+use counterfoil_core::types::{AccountId, MarketId, OrderId, Price, Quantity, Sequence, Side};
 use counterfoil_core::{Ledger, Record};
-use counterfoil_proto::convert::{FromWire, Invalid, Reason, keys, request, trades};
+use counterfoil_proto::convert::{FromWire, Invalid, Reason, request, trades};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 
@@ -390,11 +391,6 @@ pub(super) fn rebuild(
 pub(super) fn show_past(past: PastOrder) -> pb::Order {
     let order = state::order(&past.order, &past.terms, past.reason, past.accepted_at.0);
     pb::Order { client_order_key: past.key, ..order }
-}
-
-/// Returns an order's text key, from the record that accepted it.
-fn client_order_key(record: &Record, id: CommandId) -> String {
-    record.origin.filter(|origin| origin.key.id == id).map(|_| keys::key_of(record.view())).unwrap_or_default()
 }
 
 /// Converts an order that is open as of event `last` for the response. A partial read falls back to the state alone.

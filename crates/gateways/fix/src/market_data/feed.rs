@@ -63,7 +63,7 @@ pub struct BookFeed {
 
 impl BookFeed {
     pub fn new(client: &Client, market_id: u32, sides: Vec<BookSide>) -> Self {
-        Self { feed: client.feed(api::StreamBookRequest { market_id }), state: MarketState::new(sides) }
+        Self { feed: client.feed(api::StreamBookRequest { market_id, depth: 0 }), state: MarketState::new(sides) }
     }
 
     /// Waits for the next state.

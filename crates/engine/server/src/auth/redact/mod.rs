@@ -71,7 +71,7 @@ no_redaction! {
     StreamBookResponse GetStatisticsResponse StreamStatisticsResponse ListCandlesResponse StreamCandlesResponse
     GetCallerResponse ListPrincipalsResponse ListTransfersResponse ListHoldsResponse GetAncestryResponse
     ListFillsResponse ListPositionsResponse ListFeeTiersResponse GetFeeRatesResponse GetCancelTimersResponse
-    GetGatewaySessionResponse GetAccountResponse
+    GetGatewaySessionResponse GetAccountResponse StreamExecutionsResponse
 }
 
 // These responses are redacted while they are built, because their redaction depends on data that they do not
