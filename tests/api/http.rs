@@ -68,12 +68,16 @@ async fn every_method_returns_the_same_over_http_and_grpc() {
             continue;
         }
         if method.is_server_streaming() {
-            // By default the event stream starts at the next event, which never comes in this test.
-            let text = if method.name() == "Watch" { r#"{"fromSequence":1}"# } else { &text };
-            let mut events = Events::post(&web, 0, &path, text).await;
+            // By default these streams start at the next event, which never comes in this test.
+            let text = match method.name() {
+                "Watch" => json!({ "fromSequence": 1 }).to_string(),
+                "StreamExecutions" => json!({ "accountId": ANN, "fromSequence": 1 }).to_string(),
+                _ => text,
+            };
+            let mut events = Events::post(&web, 0, &path, &text).await;
             // These streams stay empty, because there are no trades.
             if !["StreamCandles", "StreamTrades"].contains(&method.name()) {
-                let (_, data) = events.next().await.expect("an event");
+                let (_, data) = tokio::time::timeout(TIMEOUT, events.next()).await.expect(name).expect("an event");
                 DynamicMessage::deserialize(method.output(), data).expect("a valid stream message");
             }
             continue;
