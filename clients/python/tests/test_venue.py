@@ -140,11 +140,11 @@ def test_executions_have_the_clients_keys_and_can_be_resumed(client: Client, mar
     client.execute(m.NewOrder(account_id=SELLER, market_id=market, side=m.Side.SELL, quantity="1.5", limit_price=9))
     client.execute(m.MassCancel(account_id=BUYER, market_id=market))
     accepted = next(iter(stream))
-    assert (accepted.kind, accepted.price, accepted.open) == (m.ExecutionKind.ACCEPTED, 10, 2)
+    assert (accepted.kind, accepted.price, accepted.open) == (m.ExecutionKind.ACCEPTED, Decimal(10), Decimal(2))
     resumed = client.watch_executions(account_id=BUYER, from_sequence=stream.next_sequence, timeline=stream.timeline)
     filled, ended = itertools.islice(resumed, 2)
     assert (filled.fill, filled.open) == (next(client.list_fills(account_id=BUYER, market_id=market)), Decimal("0.5"))
-    assert (ended.end_reason, ended.open) == (m.CancelReason.MASS_CANCEL, 0)
+    assert (ended.end_reason, ended.open) == (m.CancelReason.MASS_CANCEL, Decimal(0))
     assert {each.client_order_key for each in (accepted, filled, ended)} == {"bid"}
 
 

@@ -79,7 +79,8 @@ test("a book with a depth verifies its checksums, and executions have the client
   const request = { accountId: 1001n, fromSequence: position.sequence };
   const stream = client.stream("StreamExecutions", request);
   const [accepted] = (await stream.next()).value.executions;
-  assert.deepEqual([accepted.kind, accepted.clientOrderKey, accepted.open], ["ACCEPTED", "best-bid", 3n]);
+  assert.equal(accepted.kind, "EXECUTION_KIND_ACCEPTED");
+  assert.deepEqual([accepted.clientOrderKey, accepted.open], ["best-bid", 3n]);
   await stream.return();
   await client.execute({ cancelMarketOrders: { marketId: 1 } });
 });
