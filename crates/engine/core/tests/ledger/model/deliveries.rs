@@ -1,6 +1,7 @@
 //! Models the demand that deliveries consume, and that their undos reopen. All deliveries are in one list.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use counterfoil_core::event::{
     DeliveredLine, DeliverySource, DemandDelivered, EventBody, LegChange, SettledTrade, TradeTerms, UndoneDelivery,
@@ -56,8 +57,8 @@ struct Effect {
     receiver: Receiver,
     source: DeliverySource,
     delivers: bool,
-    /// For a reversal: the number of its last units that changed no delivery.
-    unrelated: u64,
+    /// The number of the first units that changed a delivery. Only a reversal can have others.
+    related: u64,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -326,7 +327,7 @@ impl Model {
                 let (original, source) = originals[&movement];
                 for (receiver, quantity) in taken {
                     lines.extend(self.consume(receiver, source, movement, quantity as u64, None));
-                    let effect = Effect { receiver, source, delivers: false, unrelated: 0 };
+                    let effect = Effect { receiver, source, delivers: false, related: u64::MAX };
                     self.deliveries.effects.extend(original.map(|original| (original, effect)));
                 }
             }
@@ -485,21 +486,19 @@ impl Model {
         (found, lines.collect())
     }
 
-    /// Undoes the last units of an original in the event `movement`, which is then no delivery of its own.
-    pub(super) fn undo_delivery(&mut self, original: Original, quantity: u64, movement: u64) -> Option<EventBody> {
+    /// Undoes these units of an original in the event `movement`, which is then no delivery of its own.
+    pub(super) fn undo_delivery(&mut self, original: Original, units: Range<i64>, movement: u64) -> Option<EventBody> {
         self.deliveries.taken.remove(&movement);
-        let effect = self.deliveries.effects.get_mut(&original)?;
-        let skipped = effect.unrelated.min(quantity);
-        effect.unrelated -= skipped;
-        let Effect { receiver, source, delivers, .. } = *effect;
-        let related = Some(quantity - skipped).filter(|units| *units > 0)?;
+        let Effect { receiver, source, delivers, related } = *self.deliveries.effects.get(&original)?;
+        let related =
+            related.min(units.end.unsigned_abs()).checked_sub(units.start.unsigned_abs()).filter(|it| *it > 0)?;
         let (found, lines) = if delivers {
             (related, self.consume(receiver, source, movement, related, Some(0)))
         } else {
             self.reopen(receiver, source, movement, related, false)
         };
         let reversal = self.deliveries.originals[&movement].0.expect("a reversal is an original");
-        let effect = Effect { receiver, source, delivers: !delivers, unrelated: quantity - found };
+        let effect = Effect { receiver, source, delivers: !delivers, related: found };
         self.deliveries.effects.insert(reversal, effect);
         let undone = UndoneDelivery { source, quantity: Quantity(found) };
         (found > 0).then(|| demand_event(delivers, lines, movement, Some(undone)))

@@ -257,7 +257,8 @@ impl Model {
                 self.check_undone(original, amount.into(), &units, &mut rejections);
                 check(rejections, Some(leg.number))?;
                 self.undo_last(original, amount.into());
-                undone.push((original, amount.unsigned_abs(), record + events.len() as u64));
+                let left = leg.posted - leg.reversed;
+                undone.push((original, left - amount..left, record + events.len() as u64));
             }
             self.transactions.get_mut(&id).expect("added").legs.push(back);
             self.change_leg(id, leg.number, LegChange::Posted, amount, &mut events)?;

@@ -119,8 +119,8 @@ impl Model {
         let Transfer { debit, credit, asset, amount, .. } = *settled;
         let left = Reversible { debit, credit, asset, amount };
         events.push(EventBody::TransferReversed(Box::new(TransferReversed { original: reverse.original, left })));
-        let quantity = reverse.transfer.amount.0.unsigned_abs();
-        events.extend(self.undo_delivery(Original::Transfer(reverse.original), quantity, self.sequence + 1));
+        let units = amount.0..amount.0 + reverse.transfer.amount.0;
+        events.extend(self.undo_delivery(Original::Transfer(reverse.original), units, self.sequence + 1));
         events
     }
 }
