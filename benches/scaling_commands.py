@@ -144,6 +144,8 @@ CASES: dict[str, Case] = {
     "SetFeeTier": {"tier": "GOLD", "market_id": MARKET, "rates": {"taker_fee": 1}},
     "AssignFeeTier": {"account_id": ANN, "tier": "GOLD"},
     "AssignSelfTradeGroup": {"account_id": ANN, "group": "DESK"},
+    "MassQuote": {"account_id": ANN, "quotes": [{"market_id": MARKET, "bid_price": 1, "bid_quantity": 1}]},
+    "SetQuoteProtection": {"account_id": ANN, "asset_id": EUR, "window_ms": 1_000, "traded_max": PLENTY},
     "SetTradingLimits": {"account_id": ANN, "asset_id": EUR, "limits": {"order_max": PLENTY}},
     "SetReferencePrice": {"market_id": MARKET, "price": PRICE},
     "SetPriceBands": {"market_id": MARKET, "bands": {"static_band": 5_000}},

@@ -108,6 +108,7 @@ CASES: dict[str, Case] = {
     "ListFeeTiers": {},
     "GetFeeRates": {"account_id": ANN, "market_id": MARKET},
     "GetCancelTimers": {"account_id": ANN},
+    "GetQuotes": {"account_id": ANN},
     "GetGatewaySession": gateway_session,
     "GetBook": {"market_id": MARKET, "depth": 10},
     "GetOrderBook": {"market_id": MARKET, "limit": 10},

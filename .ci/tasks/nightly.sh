@@ -139,6 +139,14 @@ task_fix() {
   tests/fix/check "$binary" -k crashes --seconds 300
 }
 
+## Quotes 20 markets for five minutes while leaders are killed and paused: with the Python example, and through QuickFIX.
+task_market-makers() {
+  install_packages python3-venv
+  build_debug
+  MARKET_MAKER_SECONDS=300 clients/python/check --newest "$binary"
+  tests/fix/check "$binary" -k test_quotes --seconds 300
+}
+
 ## Kills the leader 20 times under a client that has only generated stubs and the service config.
 task_grpc-failover() {
   build_debug

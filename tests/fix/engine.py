@@ -59,7 +59,7 @@ class Session:
 
     def receive(self, message):
         """Discards a known response that has PossResend, as the rules of engagement require."""
-        key = message[35], message.get(17, message.get(11))
+        key = message[35], message.get(17, message.get(11, message.get(117)))
         first = self.responses.setdefault(key, message)
         if first is not message and message.get(97) == "Y" and message.get(150) != "I":
             self.repeated.append((first, message))

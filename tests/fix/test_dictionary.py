@@ -6,11 +6,11 @@ import pytest
 
 from engine import DICTIONARY
 
-LATER_FIELDS = {"MinPriceIncrement", "MaxTradeVol", "AggressorSide", "SelfMatchPreventionInstruction"}
+LATER_FIELDS = {"MinPriceIncrement", "MaxTradeVol", "AggressorSide", "SelfMatchPreventionInstruction", "MMProtectionReset"}
 LATER_VALUES = {("TimeInForce", "B")}
 # FIX 4.4 declares a character but defines the value 99.
 CHANGED_TYPES = {"MassCancelRejectReason"}
-ADDED_TO_MESSAGES = {("q", "Account")}
+ADDED_TO_MESSAGES = {("q", "Account"), ("i", "ExecInst")}
 # OrderID can identify the order instead.
 MADE_OPTIONAL = {("F", "OrigClOrdID"), ("G", "OrigClOrdID"), ("H", "ClOrdID")}
 

@@ -5,6 +5,7 @@ mod failover;
 mod limits;
 mod logon;
 mod orders;
+mod quotes;
 mod recovery;
 mod released;
 mod settings;

@@ -210,3 +210,37 @@ fn prices_are_finer_than_amounts_and_the_ledger_protects_market_orders() {
     ann.send("D|11=e|55=PENNY|38=10|40=1|152=20.00").expect("8|150=0|152=20.00");
     ann.expect("8|150=4|58=SELF_TRADE");
 }
+
+#[test]
+fn expire_date_is_a_trading_date_of_the_market() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.gateway(SESSIONS);
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    let dated = "38=1|40=2|44=100|59=6|432=20990106";
+    ann.send(&format!("D|11=utc|{dated}")).expect("8|150=0|126=20990107-00:00:00.000");
+    venue.ctl("market hours AAPL/USD --open 00:00 --close 00:00 --days mon,tue,wed,thu,fri,sat,sun --zone Asia/Tokyo");
+    ann.send(&format!("D|11=tokyo|{dated}")).expect("8|150=0|126=20990106-15:00:00.000");
+    for order in ["utc", "tokyo"] {
+        ann.send(&format!("G|11={order}-2|41={order}|{dated}")).expect("8|150=5");
+    }
+}
+
+#[test]
+fn multi_day_orders_can_be_exempt_from_cancel_on_disconnect() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.gateway(
+        "session = [
+            { comp_id = 'ANN', accounts = [1001], cancel_on_disconnect_seconds = 1, keep_multi_day_orders = true },
+            { comp_id = 'COPY', kind = 'drop_copy', accounts = [1001] },
+        ]",
+    );
+    let [mut ann, mut copy] = ["ANN", "COPY"].map(|comp_id| Trader::log_on(&gateway.address, comp_id));
+    ann.send("D|11=kept|38=1|40=2|44=100|59=1").expect("8|150=0");
+    ann.send("i|117=quote|296=1|302=s|304=1|295=1|299=e|55=AAPL/USD|132=99|134=1").expect("b|297=0");
+    drop(ann);
+    for report in ["150=0|11=kept", "150=0|11=quote", "150=4|11=quote|58=NOT_CALLED_AGAIN"] {
+        copy.expect(&format!("8|{report}"));
+    }
+    venue.sell(1, 100);
+    copy.expect("8|150=F|11=kept");
+}

@@ -183,3 +183,8 @@ fn the_trade_capture_guide_runs_as_shown() {
 fn the_trading_guide_runs_as_shown() {
     assert!(matches!(run_page("docs/guides/trading.md"), (5.., 0)));
 }
+
+#[test]
+fn the_market_making_guide_runs_as_shown() {
+    assert!(matches!(run_page("docs/guides/market-making.md"), (5.., 0)));
+}

@@ -68,12 +68,14 @@ def test_events_to_pandas(cluster: DevCluster) -> None:
 
 
 def test_market_maker(cluster: DevCluster, client: Client) -> None:
-    arguments = [cluster.endpoints, "--account", "1001", "--market", "AMZN/USD", "--price", "200", "--seconds", "3"]
+    arguments = [cluster.endpoints, "--account", "1001", "--price", "200", "--seconds", "3", "AMZN/USD"]
     command = [sys.executable, str(EXAMPLES / "market_maker.py"), *arguments]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as maker:
         assert maker.stdout is not None
-        assert [next(maker.stdout), next(maker.stdout)] == ["buy  10 at 199.95: open\n", "sell 10 at 200.05: open\n"]
+        books = client.watch_book(market_id=2)
+        next(book for book in books if book.best_ask and book.best_ask.price == Decimal("200.05"))
         client.execute(NewOrder(account_id=1002, market_id=2, side=Side.BUY, quantity=4, limit_price="200.05"))
+        next(book for book in books if [(it.price, it.quantity) for it in book.asks[:1]] == [(Decimal("200.10"), Decimal(10))])
         output = maker.stdout.read()
     assert maker.returncode == 0
-    assert "traded 4 at 200.05\nbuy  10 at 200.00: open\nsell 10 at 200.10: open\ncancelled 2 orders\n" in output
+    assert ": sell 4 at 200.05\ncancelled 2 quotes\n" in output

@@ -201,6 +201,55 @@
       <field name="Symbol" required="N"/>
       <field name="Side" required="N"/>
     </message>
+    <message name="MassQuote" msgtype="i" msgcat="app">
+      <field name="QuoteID" required="Y"/>
+      <field name="QuoteResponseLevel" required="N"/>
+      <field name="Account" required="N"/>
+      <field name="ExecInst" required="N"/>
+      <field name="SelfMatchPreventionInstruction" required="N"/>
+      <field name="MMProtectionReset" required="N"/>
+      <group name="NoQuoteSets" required="Y">
+        <field name="QuoteSetID" required="Y"/>
+        <field name="TotNoQuoteEntries" required="Y"/>
+        <field name="LastFragment" required="N"/>
+        <group name="NoQuoteEntries" required="Y">
+          <field name="QuoteEntryID" required="Y"/>
+          <field name="Symbol" required="Y"/>
+          <field name="BidPx" required="N"/>
+          <field name="OfferPx" required="N"/>
+          <field name="BidSize" required="N"/>
+          <field name="OfferSize" required="N"/>
+        </group>
+      </group>
+    </message>
+    <message name="QuoteCancel" msgtype="Z" msgcat="app">
+      <field name="QuoteID" required="Y"/>
+      <field name="QuoteCancelType" required="Y"/>
+      <field name="QuoteResponseLevel" required="N"/>
+      <field name="Account" required="N"/>
+      <group name="NoQuoteEntries" required="N">
+        <field name="Symbol" required="Y"/>
+      </group>
+    </message>
+    <message name="MassQuoteAcknowledgement" msgtype="b" msgcat="app">
+      <field name="QuoteID" required="N"/>
+      <field name="QuoteStatus" required="Y"/>
+      <field name="QuoteRejectReason" required="N"/>
+      <field name="Text" required="N"/>
+      <group name="NoQuoteSets" required="N">
+        <field name="QuoteSetID" required="N"/>
+        <field name="TotNoQuoteEntries" required="N"/>
+        <group name="NoQuoteEntries" required="N">
+          <field name="QuoteEntryID" required="N"/>
+          <field name="Symbol" required="N"/>
+          <field name="BidPx" required="N"/>
+          <field name="OfferPx" required="N"/>
+          <field name="BidSize" required="N"/>
+          <field name="OfferSize" required="N"/>
+          <field name="QuoteEntryRejectReason" required="N"/>
+        </group>
+      </group>
+    </message>
     <message name="ExecutionReport" msgtype="8" msgcat="app">
       <field name="OrderID" required="Y"/>
       <field name="ClOrdID" required="N"/>
@@ -582,11 +631,16 @@
     <field number="112" name="TestReqID" type="STRING"/>
     <field number="115" name="OnBehalfOfCompID" type="STRING"/>
     <field number="116" name="OnBehalfOfSubID" type="STRING"/>
+    <field number="117" name="QuoteID" type="STRING"/>
     <field number="122" name="OrigSendingTime" type="UTCTIMESTAMP"/>
     <field number="123" name="GapFillFlag" type="BOOLEAN"/>
     <field number="126" name="ExpireTime" type="UTCTIMESTAMP"/>
     <field number="128" name="DeliverToCompID" type="STRING"/>
     <field number="129" name="DeliverToSubID" type="STRING"/>
+    <field number="132" name="BidPx" type="PRICE"/>
+    <field number="133" name="OfferPx" type="PRICE"/>
+    <field number="134" name="BidSize" type="QTY"/>
+    <field number="135" name="OfferSize" type="QTY"/>
     <field number="141" name="ResetSeqNumFlag" type="BOOLEAN"/>
     <field number="142" name="SenderLocationID" type="STRING"/>
     <field number="143" name="TargetLocationID" type="STRING"/>
@@ -661,6 +715,15 @@
       <value enum="7" description="UNSUPPORTED_AGGREGATEDBOOK"/>
       <value enum="8" description="UNSUPPORTED_MDENTRYTYPE"/>
     </field>
+    <field number="295" name="NoQuoteEntries" type="NUMINGROUP"/>
+    <field number="296" name="NoQuoteSets" type="NUMINGROUP"/>
+    <field number="297" name="QuoteStatus" type="INT"/>
+    <field number="298" name="QuoteCancelType" type="INT"/>
+    <field number="299" name="QuoteEntryID" type="STRING"/>
+    <field number="300" name="QuoteRejectReason" type="INT"/>
+    <field number="301" name="QuoteResponseLevel" type="INT"/>
+    <field number="302" name="QuoteSetID" type="STRING"/>
+    <field number="304" name="TotNoQuoteEntries" type="INT"/>
     <field number="320" name="SecurityReqID" type="STRING"/>
     <field number="322" name="SecurityResponseID" type="STRING"/>
     <field number="324" name="SecurityStatusReqID" type="STRING"/>
@@ -684,6 +747,7 @@
     <field number="347" name="MessageEncoding" type="STRING"/>
     <field number="354" name="EncodedTextLen" type="LENGTH"/>
     <field number="355" name="EncodedText" type="DATA"/>
+    <field number="368" name="QuoteEntryRejectReason" type="INT"/>
     <field number="369" name="LastMsgSeqNumProcessed" type="SEQNUM"/>
     <field number="371" name="RefTagID" type="INT"/>
     <field number="372" name="RefMsgType" type="STRING"/>
@@ -837,5 +901,6 @@
       <value enum="3" description="CANCEL_BOTH"/>
       <value enum="100" description="DECREMENT"/>
     </field>
+    <field number="9773" name="MMProtectionReset" type="BOOLEAN"/>
   </fields>
 </fix>

@@ -18,7 +18,7 @@ use self::accounting::{account, asset, balance, books, period, posting, report, 
 use self::admin::{access, archive, backup, cluster, command, gateway_session, watch};
 use self::base::{Context, Output, options};
 use self::production::inventory;
-use self::trading::{book, fee_tier, market, order, position, trade};
+use self::trading::{book, fee_tier, market, order, position, quote, trade};
 use super::args::Connection;
 use super::error::CliError;
 use super::process::block_on;
@@ -83,6 +83,9 @@ enum Noun {
     /// Place, replace, cancel and list orders
     #[command(subcommand)]
     Order(order::Verb),
+    /// Set a market maker's quotes, and protect them
+    #[command(subcommand)]
+    Quote(quote::Verb),
     /// List, stream, report, cancel and correct trades
     #[command(subcommand)]
     Trade(trade::Verb),
@@ -158,6 +161,7 @@ pub fn run(args: Args, program: fn() -> clap::Command) -> Result<(), CliError> {
             Noun::Report(verb) => report::run(context, verb).await,
             Noun::Period(verb) => period::run(context, verb).await,
             Noun::Order(verb) => order::run(context, verb).await,
+            Noun::Quote(verb) => quote::run(context, verb).await,
             Noun::Trade(verb) => trade::run(context, verb).await,
             Noun::Position(verb) => position::run(context, verb).await,
             Noun::Balance(verb) => balance::run(context, verb).await,

@@ -74,6 +74,7 @@ requests! {
     |_it| ListFeeTiersRequest {}
     |_it| GetFeeRatesRequest { account_id: ANN, market_id: MARKET }
     |_it| GetCancelTimersRequest { account_id: ANN }
+    |_it| GetQuotesRequest { account_id: ANN }
     |it| GetOrderStatesRequest { order_ids: vec![it.order], through_sequence: it.order }
     |_it| GetGatewaySessionRequest { name: "fix:ANN".to_owned(), principal: "client".to_owned() }
     |_it| ListTickersRequest {}
@@ -183,6 +184,12 @@ fn venue_commands(objects: &Objects) -> Vec<Body> {
             ..Default::default()
         }),
         Body::AssignSelfTradeGroup(pb::AssignSelfTradeGroup { account_id, group: String::new() }),
+        Body::MassQuote(pb::MassQuote {
+            account_id,
+            quotes: vec![pb::Quote { market_id: MARKET, bid_price: 1, bid_quantity: Some(1), ..Default::default() }],
+            ..Default::default()
+        }),
+        Body::SetQuoteProtection(pb::SetQuoteProtection { account_id, asset_id: USD, ..Default::default() }),
         Body::SuspendMarket(pb::SuspendMarket { market_id, suspended: false }),
         Body::SetReferencePrice(pb::SetReferencePrice { market_id, price: 2, corrects_first_price: false }),
         Body::SetAuctionRules(pb::SetAuctionRules { market_id, ..Default::default() }),

@@ -32,6 +32,16 @@ impl Coverage {
                 EventBody::OrderDisplayed(it) if it.shown < it.open => self.see("OrderDisplayed in part"),
                 EventBody::OrderDisplayed(_) => self.see("OrderDisplayed"),
                 EventBody::CancelAllSet(_) => self.see("CancelAllSet"),
+                EventBody::QuotesSet(set) => {
+                    self.see("QuotesSet");
+                    self.see_if(set.cancelled_others > 0, "QuotesSet cancelling others");
+                    for reason in set.results.iter().filter_map(|result| result.rejection) {
+                        self.see(&format!("QuotesSet side {reason}"));
+                    }
+                }
+                EventBody::QuoteProtectionSet(_) | EventBody::QuoteProtectionTriggered(_) => {
+                    self.see(event.body.name())
+                }
                 EventBody::OrderReduced(_) => self.see("OrderReduced"),
                 EventBody::Trade(trade) => {
                     self.see("Trade");
@@ -225,6 +235,8 @@ fn name_of(term: &OrderTerm) -> &'static str {
         OrderTerm::Session(_) => "OrderTermsSet session",
         OrderTerm::Protection(_) => "OrderTermsSet protection",
         OrderTerm::ShortSale(_) => "OrderTermsSet short sale",
+        OrderTerm::Deadline(_) => "OrderTermsSet deadline",
+        OrderTerm::KeptOnDisconnect(_) => "OrderTermsSet kept",
         OrderTerm::Lease(_) => "OrderTermsSet lease",
     }
 }
@@ -347,6 +359,9 @@ pub fn interesting_in_venue() -> Vec<String> {
         "SessionTimerSet fired",
         "SessionTimerSet lease ended",
         "OrderTermsSet lease",
+        "OrderTermsSet deadline",
+        "OrderTermsSet kept",
+        "QuotesSet",
         "TradeSettled",
         "TradeSettled as a correction",
         "TradeCancelled",

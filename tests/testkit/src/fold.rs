@@ -13,6 +13,7 @@ mod master_data;
 mod order;
 mod planning;
 mod production;
+mod quotes;
 mod stops;
 mod trading;
 mod value;
@@ -111,6 +112,8 @@ pub struct Fold {
     pub master_data: MasterData,
     /// Fee tiers, suspensions, session timers, trade reports and trades.
     pub venue: Venue,
+    /// Quotes and their protection.
+    pub quoting: quotes::Quoting,
     /// The value of stock and work in progress.
     pub values: Values,
     /// Trading limits that were set.
@@ -201,6 +204,7 @@ impl Fold {
         }
         self.note_overdrafts(record, command);
         self.audit_leases(record, command);
+        self.audit_quotes(record);
         self.check_accounting_record(record, command);
         self.check_blocked_stock(record);
         self.check_values(record);
@@ -358,7 +362,10 @@ impl Fold {
                 assert_eq!(settled, it.trade);
                 assert!(self.venue.cancelled.insert(it.trade.id), "{it:?} was cancelled twice");
             }
-            EventBody::PriceBandsSet(_) => expect(postings, &[]),
+            EventBody::PriceBandsSet(_)
+            | EventBody::QuotesSet(_)
+            | EventBody::QuoteProtectionSet(_)
+            | EventBody::QuoteProtectionTriggered(_) => expect(postings, &[]),
             EventBody::TradingLimitsSet(set) => {
                 self.limits.insert((set.account, set.asset), set.limits);
                 expect(postings, &[]);

@@ -8,6 +8,7 @@ mod inventory;
 mod master_data;
 mod planning;
 mod production;
+mod quotes;
 mod resolution;
 mod venue;
 

@@ -36,10 +36,14 @@ pub fn check_order_lists(ledger: &Ledger, fold: &Fold) {
     for id in &fold.open {
         let (order, folded) = (ledger.order(*id).expect("open"), &fold.orders[id]);
         assert_eq!(ledger.stop_price(*id), folded.terms.stop, "order {id}");
-        let in_force = OrderTerms { display: folded.display.map(Quantity), is_short_sale: false, ..folded.terms };
+        let in_force =
+            OrderTerms { display: folded.display.map(Quantity), is_short_sale: false, deadline: None, ..folded.terms };
         assert_eq!(ledger.order_terms(*id), in_force);
-        assert_eq!(ledger.order_by_client_id(order.account, order.client_order_id).map(|order| order.id), Some(*id));
+        let by_client_id = ledger.order_by_client_id(order.account, order.client_order_id).map(|order| order.id);
+        assert_eq!(by_client_id, Some(*id).filter(|id| !fold.quoting.orders.contains(id)));
     }
+    let quotes = fold.accounts.keys().flat_map(|account| ledger.quotes(*account));
+    assert!(quotes.map(|order| order.id).eq(fold.quoting.open.values().copied()));
     for (id, (_, phase, last)) in &fold.markets {
         let market = ledger.market(*id).expect("the market exists");
         assert_eq!((market.phase, market.last_price), (*phase, *last));

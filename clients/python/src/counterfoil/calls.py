@@ -792,6 +792,15 @@ class AsyncCalls:
         """Returns the state of an account's dead man's switch and of its cancel-on-disconnect timers."""
         return await self._ask(self.stubs.trading.GetCancelTimers, "", account_id=account_id, consistency=consistency)
 
+    async def get_quotes(
+        self,
+        *,
+        account_id: int | str = 0,
+        consistency: m.Consistency | None = None,
+    ) -> m.GetQuotesResponse:
+        """Returns an account's open quotes, and the state of their protection."""
+        return await self._ask(self.stubs.trading.GetQuotes, "", account_id=account_id, consistency=consistency)
+
     async def get_order_states(
         self,
         *,
@@ -2471,6 +2480,10 @@ class Calls:
     ) -> m.GetCancelTimersResponse:
         """Returns the state of an account's dead man's switch and of its cancel-on-disconnect timers."""
         return self._ask(self.stubs.trading.GetCancelTimers, "", account_id=account_id, consistency=consistency)
+
+    def get_quotes(self, *, account_id: int | str = 0, consistency: m.Consistency | None = None) -> m.GetQuotesResponse:
+        """Returns an account's open quotes, and the state of their protection."""
+        return self._ask(self.stubs.trading.GetQuotes, "", account_id=account_id, consistency=consistency)
 
     def get_order_states(
         self,

@@ -260,6 +260,8 @@ class CancelReason(OpenEnum):
     GOODS_GONE = 20
     # The principal that entered the order was suspended.
     PRINCIPAL_SUSPENDED = 21
+    # The order was a quote, and its account's quote protection was triggered.
+    QUOTE_PROTECTION = 22
 
 
 class Rejection(OpenEnum):
@@ -597,6 +599,12 @@ class Rejection(OpenEnum):
     SEARCH_LIMIT = 196
     # The receiver has too many later deliveries to find the demand to reopen. Return the goods, and add a demand line.
     DEMAND_REFILLED = 197
+    # The account's quote protection was triggered. Wait for the block to end, or reset it.
+    QUOTING_BLOCKED = 198
+    # The order reached the ledger after its deadline.
+    DEADLINE_PASSED = 199
+    # The order's notional is below the market's minimum.
+    NOTIONAL_BELOW_MIN = 200
 
 
 class Source(OpenEnum):
@@ -3096,6 +3104,112 @@ class LotExpired:
 
 
 @dataclass(frozen=True, kw_only=True)
+class MassQuote:
+    """Replaces an account's quotes in several markets.
+
+    A quote is a limit order that is named by its market and side. It is a day order if the market has a closing time,
+    and good-till-cancel otherwise. The sides are set in the order of the list, each bid before its ask. Each succeeds
+    or fails alone, and `CommandResult.quotes` has its result. A rejected side cancels the quote that it was to replace.
+    """
+
+    account_id: Reference = Reference()
+    # Up to 256 markets, each at most once.
+    quotes: Sequence[Quote] = ()
+    # Whether to reject a side that would trade on entry.
+    post_only: bool = False
+    # Applies to the trader's other orders. A new quote never meets the account's opposite quote, which it cancels
+    # instead.
+    self_trade_prevention: SelfTradePrevention = SelfTradePrevention.UNSPECIFIED
+    # Cancels the account's quotes in the markets that `quotes` does not list. `CommandResult.cancelled_count` has their
+    # number.
+    cancel_others: bool = False
+    # Lifts a block by the account's protection, before the quotes are set.
+    reset_protection: bool = False
+    # The session of the quotes, as in NewOrder.
+    session_id: int = 0
+    # The account's lease whose end cancels the quotes. If 0, a session with cancel on disconnect uses its own lease.
+    lease_id: int = 0
+    # The last time at which the quotes may be set, as in NewOrder. After it, each new side is rejected, which cancels
+    # the quote that it was to replace.
+    deadline: Timestamp = Timestamp()
+
+
+@dataclass(frozen=True, kw_only=True)
+class Quote:
+    """The bid and the ask of one market. The bid's price must be below the ask's."""
+
+    market_id: int = 0
+    bid_price: Exact = Exact()
+    # The quantity to be open, whatever has been filled. 0 cancels the bid. If unset, the bid stays as it is. The bid
+    # keeps its priority if its price stays and this is not above its open quantity.
+    bid_quantity: ExactOrNone = ExactOrNone()
+    ask_price: Exact = Exact()
+    # Like `bid_quantity`, for the ask.
+    ask_quantity: ExactOrNone = ExactOrNone()
+
+
+@dataclass(frozen=True, kw_only=True)
+class QuoteResult:
+    """The result for one side of a mass quote."""
+
+    market_id: int = 0
+    side: Side = Side.UNSPECIFIED
+    # The order that was entered, replaced, kept or cancelled; 0 if there is none.
+    order_id: int = 0
+    # The quantity that is still open.
+    open: Exact = Exact()
+    # The reason why the side was rejected; unspecified if it succeeded.
+    rejection: Rejection = Rejection.UNSPECIFIED
+
+
+@dataclass(frozen=True, kw_only=True)
+class QuotesSet:
+    """A mass quote was applied. The events of the orders that it entered, replaced and cancelled precede this one."""
+
+    request: MassQuote | None = None
+    # The result for each side that the request names.
+    results: Sequence[QuoteResult] = ()
+    # The number of quotes that `cancel_others` cancelled.
+    cancelled_others: int = 0
+
+
+@dataclass(frozen=True, kw_only=True)
+class SetQuoteProtection:
+    """Limits how much of an asset an account's quotes may trade within a window.
+
+    The fill that reaches a limit stands. All quotes of the account are then cancelled before the next fill, and new
+    ones are rejected with QUOTING_BLOCKED. Without either limit, the command removes the protection.
+    """
+
+    account_id: Reference = Reference()
+    # A fill counts with its quantity where this is the base asset, and with its notional where this is the quote asset.
+    asset_id: Reference = Reference()
+    # The length of a window, from 1 to 86,400,000. A fill outside a window starts one.
+    window_ms: int = 0
+    # The sum of purchases and sales that triggers the protection; 0 for no limit.
+    traded_max: NonZero = NonZero("that there is no limit")
+    # The difference between purchases and sales that triggers the protection; 0 for no limit.
+    net_max: NonZero = NonZero("that there is no limit")
+    # The time for which new quotes are then rejected, up to 86,400,000. With 0, only `MassQuote.reset_protection` ends
+    # the block.
+    block_ms: int = 0
+
+
+@dataclass(frozen=True, kw_only=True)
+class QuoteProtectionTriggered:
+    """A fill reached a limit of an account's protection. The cancellations of the account's quotes follow."""
+
+    account_id: int = 0
+    asset_id: int = 0
+    # The sum of purchases and sales in the window.
+    traded: Exact = Exact()
+    # Purchases minus sales in the window.
+    net: Exact = Exact()
+    # The time at which quotes are accepted again, in nanoseconds since the Unix epoch; 0 if that requires a reset.
+    blocked_until: Timestamp = Timestamp()
+
+
+@dataclass(frozen=True, kw_only=True)
 class RejectionFigures:
     """The values that the ledger compared when it rejected a command.
 
@@ -3219,6 +3333,8 @@ class AmendMarket:
     taker_fee: int | None = None
     # Replaces the fees per unit and the bounds of an order's fee. An empty message removes them.
     unit_fees: UnitFees | None = None
+    # The minimum notional of a new order, and of a replace that is not a reduction. 0 removes the minimum.
+    notional_min: ExactOrNone = ExactOrNone()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3713,6 +3829,8 @@ class Command:
     cancel_market_orders: CancelMarketOrders | None = None
     assign_self_trade_group: AssignSelfTradeGroup | None = None
     update_gateway_session: UpdateGatewaySession | None = None
+    mass_quote: MassQuote | None = None
+    set_quote_protection: SetQuoteProtection | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4047,6 +4165,12 @@ class NewOrder:
     lease_id: int = 0
     # Marks a sell order as a short sale, for reports. The account still needs the units, or a credit limit.
     short_sale: bool = False
+    # The last time at which the ledger may accept the order, in nanoseconds since the Unix epoch; 0 for none. A later
+    # order is rejected with DEADLINE_PASSED. The leader first confirms that it has a quorum, which adds one round trip.
+    deadline: Timestamp = Timestamp()
+    # Exempts a good-till-cancel or good-till-date order from session timers and leases, but not from the dead man's
+    # switch.
+    keep_on_disconnect: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4203,6 +4327,8 @@ class CommandResult:
     # For a command that sets or edits a calendar without a fixed schedule: its holidays and early closes that were not
     # stored because they are before yesterday, as YYYY-MM-DD. Check them for a mistyped year.
     past_dates: Sequence[str] = ()
+    # For a mass quote: the result for each side that it names, in its order.
+    quotes: Sequence[QuoteResult] = ()
     # For a rejection that a balance or a limit caused: the values that the ledger compared. Below feature level 4, only
     # the first response has them.
     figures: RejectionFigures | None = None
@@ -4406,6 +4532,8 @@ class OrderTermsSet:
     protection_rate: int | None = None
     lease_id: int = 0
     short_sale: bool = False
+    deadline: Timestamp = Timestamp()
+    keep_on_disconnect: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4658,6 +4786,8 @@ class Market:
     unit_fees: UnitFees | None = None
     # The cause of the current phase; unspecified if the phase has not been set at feature level 4.
     phase_set_by: PhaseSetter = PhaseSetter.UNSPECIFIED
+    # The minimum notional of an order; 0 for none.
+    notional_min: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4744,6 +4874,10 @@ class Order:
     lease_id: int = 0
     # The order is marked as a short sale.
     short_sale: bool = False
+    # The order was entered by a MassQuote. Its client order id is that command's, and does not identify it.
+    quote: bool = False
+    # The order is exempt from session timers and leases.
+    keep_on_disconnect: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -5934,6 +6068,43 @@ class SessionTimer:
 
 
 @dataclass(frozen=True, kw_only=True)
+class GetQuotesResponse:
+    """Get quotes response."""
+
+    # The open quotes, by market and side. An account has at most 4,096.
+    quotes: Sequence[OpenQuote] = ()
+    # The protections, in asset id order.
+    protections: Sequence[QuoteProtection] = ()
+    # Whether new quotes are rejected, as of the ledger's last command.
+    blocked: bool = False
+    # The end of that block, in nanoseconds since the Unix epoch; 0 if it requires a reset.
+    blocked_until: Timestamp = Timestamp()
+    position: Position | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class OpenQuote:
+    """A bid or an ask in the book."""
+
+    market_id: int = 0
+    side: Side = Side.UNSPECIFIED
+    price: Exact = Exact()
+    open: Exact = Exact()
+    order_id: int = 0
+
+
+@dataclass(frozen=True, kw_only=True)
+class QuoteProtection:
+    """The limits for one asset, and what the current window has counted."""
+
+    limits: SetQuoteProtection | None = None
+    # The sum of purchases and sales.
+    traded: Exact = Exact()
+    # Purchases minus sales.
+    net: Exact = Exact()
+
+
+@dataclass(frozen=True, kw_only=True)
 class GetOrderStatesResponse:
     """Get order states response."""
 
@@ -6951,6 +7122,9 @@ EventKind: TypeAlias = Literal[
     "fee_tier_assigned",
     "self_trade_group_assigned",
     "gateway_session_updated",
+    "quotes_set",
+    "quote_protection_set",
+    "quote_protection_triggered",
     "market_suspended",
     "reference_price_set",
     "auction_rules_set",
@@ -7058,6 +7232,9 @@ EventBody: TypeAlias = (
     | AssignFeeTier
     | AssignSelfTradeGroup
     | GatewaySessionUpdated
+    | QuotesSet
+    | SetQuoteProtection
+    | QuoteProtectionTriggered
     | SuspendMarket
     | SetReferencePrice
     | SetAuctionRules
@@ -7178,4 +7355,6 @@ CommandBody: TypeAlias = (
     | CancelMarketOrders
     | AssignSelfTradeGroup
     | UpdateGatewaySession
+    | MassQuote
+    | SetQuoteProtection
 )

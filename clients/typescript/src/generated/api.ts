@@ -170,7 +170,8 @@ export type CancelReason =
   | "CANCEL_REASON_MARKET_DELISTED"
   | "CANCEL_REASON_POSITION_LIMIT"
   | "CANCEL_REASON_GOODS_GONE"
-  | "CANCEL_REASON_PRINCIPAL_SUSPENDED";
+  | "CANCEL_REASON_PRINCIPAL_SUSPENDED"
+  | "CANCEL_REASON_QUOTE_PROTECTION";
 
 /** The reason why the ledger rejected a command. */
 export type Rejection =
@@ -324,7 +325,10 @@ export type Rejection =
   | "REJECTION_PREFIX_NOT_FUNDED"
   | "REJECTION_GOODS_RETURNED"
   | "REJECTION_SEARCH_LIMIT"
-  | "REJECTION_DEMAND_REFILLED";
+  | "REJECTION_DEMAND_REFILLED"
+  | "REJECTION_QUOTING_BLOCKED"
+  | "REJECTION_DEADLINE_PASSED"
+  | "REJECTION_NOTIONAL_BELOW_MIN";
 
 /** How an item is procured. */
 export type Source =
@@ -3241,6 +3245,153 @@ export interface LotExpired {
   terms?: LotTerms;
 }
 
+/** Replaces an account's quotes in several markets. A quote is a limit order that is named by its market and side. It is a
+ * day order if the market has a closing time, and good-till-cancel otherwise.
+ *
+ * The sides are set in the order of the list, each bid before its ask. Each succeeds or fails alone, and
+ * `CommandResult.quotes` has its result. A rejected side cancels the quote that it was to replace. */
+export interface MassQuote {
+  accountId: bigint;
+  /** Up to 256 markets, each at most once. */
+  quotes: Quote[];
+  /** Whether to reject a side that would trade on entry. */
+  postOnly: boolean;
+  /** Applies to the trader's other orders. A new quote never meets the account's opposite quote, which it cancels instead. */
+  selfTradePrevention?: SelfTradePrevention;
+  /** Cancels the account's quotes in the markets that `quotes` does not list. `CommandResult.cancelled_count` has their
+   * number. */
+  cancelOthers: boolean;
+  /** Lifts a block by the account's protection, before the quotes are set. */
+  resetProtection: boolean;
+  /** The session of the quotes, as in NewOrder. */
+  sessionId: bigint;
+  /** The account's lease whose end cancels the quotes. If 0, a session with cancel on disconnect uses its own lease. */
+  leaseId: bigint;
+  /** The last time at which the quotes may be set, as in NewOrder. After it, each new side is rejected, which cancels the
+   * quote that it was to replace. */
+  deadline: bigint;
+}
+
+/** Replaces an account's quotes in several markets. A quote is a limit order that is named by its market and side. It is a
+ * day order if the market has a closing time, and good-till-cancel otherwise.
+ *
+ * The sides are set in the order of the list, each bid before its ask. Each succeeds or fails alone, and
+ * `CommandResult.quotes` has its result. A rejected side cancels the quote that it was to replace. */
+export interface MassQuoteInput {
+  accountId?: bigint | string;
+  /** Up to 256 markets, each at most once. */
+  quotes?: ReadonlyArray<QuoteInput>;
+  /** Whether to reject a side that would trade on entry. */
+  postOnly?: boolean;
+  /** Applies to the trader's other orders. A new quote never meets the account's opposite quote, which it cancels instead. */
+  selfTradePrevention?: Short<SelfTradePrevention, "SELF_TRADE_PREVENTION_">;
+  /** Cancels the account's quotes in the markets that `quotes` does not list. `CommandResult.cancelled_count` has their
+   * number. */
+  cancelOthers?: boolean;
+  /** Lifts a block by the account's protection, before the quotes are set. */
+  resetProtection?: boolean;
+  /** The session of the quotes, as in NewOrder. */
+  sessionId?: bigint;
+  /** The account's lease whose end cancels the quotes. If 0, a session with cancel on disconnect uses its own lease. */
+  leaseId?: bigint;
+  /** The last time at which the quotes may be set, as in NewOrder. After it, each new side is rejected, which cancels the
+   * quote that it was to replace. */
+  deadline?: bigint | Date | string;
+}
+
+/** The bid and the ask of one market. The bid's price must be below the ask's. */
+export interface Quote {
+  marketId: number;
+  bidPrice: bigint;
+  /** The quantity to be open, whatever has been filled. 0 cancels the bid. If unset, the bid stays as it is. The bid keeps
+   * its priority if its price stays and this is not above its open quantity. */
+  bidQuantity?: bigint;
+  askPrice: bigint;
+  /** Like `bid_quantity`, for the ask. */
+  askQuantity?: bigint;
+}
+
+/** The bid and the ask of one market. The bid's price must be below the ask's. */
+export interface QuoteInput {
+  marketId?: number | string;
+  bidPrice?: bigint;
+  /** The quantity to be open, whatever has been filled. 0 cancels the bid. If unset, the bid stays as it is. The bid keeps
+   * its priority if its price stays and this is not above its open quantity. */
+  bidQuantity?: bigint;
+  askPrice?: bigint;
+  /** Like `bid_quantity`, for the ask. */
+  askQuantity?: bigint;
+}
+
+/** The result for one side of a mass quote. */
+export interface QuoteResult {
+  marketId: number;
+  side?: Side;
+  /** The order that was entered, replaced, kept or cancelled; 0 if there is none. */
+  orderId: bigint;
+  /** The quantity that is still open. */
+  open: bigint;
+  /** The reason why the side was rejected; unspecified if it succeeded. */
+  rejection?: Rejection;
+}
+
+/** A mass quote was applied. The events of the orders that it entered, replaced and cancelled precede this one. */
+export interface QuotesSet {
+  request?: MassQuote;
+  /** The result for each side that the request names. */
+  results: QuoteResult[];
+  /** The number of quotes that `cancel_others` cancelled. */
+  cancelledOthers: number;
+}
+
+/** Limits how much of an asset an account's quotes may trade within a window. The fill that reaches a limit stands. All
+ * quotes of the account are then cancelled before the next fill, and new ones are rejected with QUOTING_BLOCKED. Without
+ * either limit, the command removes the protection. */
+export interface SetQuoteProtection {
+  accountId: bigint;
+  /** A fill counts with its quantity where this is the base asset, and with its notional where this is the quote asset. */
+  assetId: number;
+  /** The length of a window, from 1 to 86,400,000. A fill outside a window starts one. */
+  windowMs: number;
+  /** The sum of purchases and sales that triggers the protection; 0 for no limit. */
+  tradedMax: bigint;
+  /** The difference between purchases and sales that triggers the protection; 0 for no limit. */
+  netMax: bigint;
+  /** The time for which new quotes are then rejected, up to 86,400,000. With 0, only `MassQuote.reset_protection` ends the
+   * block. */
+  blockMs: number;
+}
+
+/** Limits how much of an asset an account's quotes may trade within a window. The fill that reaches a limit stands. All
+ * quotes of the account are then cancelled before the next fill, and new ones are rejected with QUOTING_BLOCKED. Without
+ * either limit, the command removes the protection. */
+export interface SetQuoteProtectionInput {
+  accountId?: bigint | string;
+  /** A fill counts with its quantity where this is the base asset, and with its notional where this is the quote asset. */
+  assetId?: number | string;
+  /** The length of a window, from 1 to 86,400,000. A fill outside a window starts one. */
+  windowMs?: number;
+  /** The sum of purchases and sales that triggers the protection; 0 for no limit. */
+  tradedMax?: bigint;
+  /** The difference between purchases and sales that triggers the protection; 0 for no limit. */
+  netMax?: bigint;
+  /** The time for which new quotes are then rejected, up to 86,400,000. With 0, only `MassQuote.reset_protection` ends the
+   * block. */
+  blockMs?: number;
+}
+
+/** A fill reached a limit of an account's protection. The cancellations of the account's quotes follow. */
+export interface QuoteProtectionTriggered {
+  accountId: bigint;
+  assetId: number;
+  /** The sum of purchases and sales in the window. */
+  traded: bigint;
+  /** Purchases minus sales in the window. */
+  net: bigint;
+  /** The time at which quotes are accepted again, in nanoseconds since the Unix epoch; 0 if that requires a reset. */
+  blockedUntil: bigint;
+}
+
 /** The values that the ledger compared when it rejected a command. Only the fields that apply are set, and an amount
  * beyond 63 bits is omitted. In a linked chain or a transaction, the values include the earlier commands or legs. */
 export interface RejectionFigures {
@@ -3372,6 +3523,8 @@ export interface AmendMarket {
   takerFee?: number;
   /** Replaces the fees per unit and the bounds of an order's fee. An empty message removes them. */
   unitFees?: UnitFees;
+  /** The minimum notional of a new order, and of a replace that is not a reduction. 0 removes the minimum. */
+  notionalMin?: bigint;
 }
 
 /** Changes the terms of a market. Unset fields keep their values. Open orders that do not fit a new tick or lot size are
@@ -3386,6 +3539,8 @@ export interface AmendMarketInput {
   takerFee?: number;
   /** Replaces the fees per unit and the bounds of an order's fee. An empty message removes them. */
   unitFees?: UnitFeesInput;
+  /** The minimum notional of a new order, and of a replace that is not a reduction. 0 removes the minimum. */
+  notionalMin?: bigint;
 }
 
 /** Closes a market permanently and cancels its open orders. Confirmed trade reports still settle. */
@@ -4070,6 +4225,8 @@ export interface Command {
   cancelMarketOrders?: CancelMarketOrders;
   assignSelfTradeGroup?: AssignSelfTradeGroup;
   updateGatewaySession?: UpdateGatewaySession;
+  massQuote?: MassQuote;
+  setQuoteProtection?: SetQuoteProtection;
 }
 
 /** A command and its idempotency key. */
@@ -4186,6 +4343,8 @@ export interface CommandInput {
   cancelMarketOrders?: CancelMarketOrdersInput;
   assignSelfTradeGroup?: AssignSelfTradeGroupInput;
   updateGatewaySession?: UpdateGatewaySessionInput;
+  massQuote?: MassQuoteInput;
+  setQuoteProtection?: SetQuoteProtectionInput;
 }
 
 /** Sets the key window: the minimum time for which the ledger remembers a command's id. An id is forgotten only after
@@ -4670,6 +4829,11 @@ export interface NewOrder {
   leaseId: bigint;
   /** Marks a sell order as a short sale, for reports. The account still needs the units, or a credit limit. */
   shortSale: boolean;
+  /** The last time at which the ledger may accept the order, in nanoseconds since the Unix epoch; 0 for none. A later order
+   * is rejected with DEADLINE_PASSED. The leader first confirms that it has a quorum, which adds one round trip. */
+  deadline: bigint;
+  /** Exempts a good-till-cancel or good-till-date order from session timers and leases, but not from the dead man's switch. */
+  keepOnDisconnect: boolean;
 }
 
 /** Enters an order (FIX NewOrderSingle). The command id is the client order id. */
@@ -4732,6 +4896,11 @@ export interface NewOrderInput {
   leaseId?: bigint;
   /** Marks a sell order as a short sale, for reports. The account still needs the units, or a credit limit. */
   shortSale?: boolean;
+  /** The last time at which the ledger may accept the order, in nanoseconds since the Unix epoch; 0 for none. A later order
+   * is rejected with DEADLINE_PASSED. The leader first confirms that it has a quorum, which adds one round trip. */
+  deadline?: bigint | Date | string;
+  /** Exempts a good-till-cancel or good-till-date order from session timers and leases, but not from the dead man's switch. */
+  keepOnDisconnect?: boolean;
 }
 
 /** Sets a dead man's switch: all open orders of the account are cancelled after a timeout, unless a new CancelAllAfter
@@ -4936,6 +5105,8 @@ export interface CommandResult {
   /** For a command that sets or edits a calendar without a fixed schedule: its holidays and early closes that were not
    * stored because they are before yesterday, as YYYY-MM-DD. Check them for a mistyped year. */
   pastDates: string[];
+  /** For a mass quote: the result for each side that it names, in its order. */
+  quotes: QuoteResult[];
   /** For a rejection that a balance or a limit caused: the values that the ledger compared. Below feature level 4, only
    * the first response has them. */
   figures?: RejectionFigures;
@@ -5213,6 +5384,9 @@ export interface Event {
   lotsResolved?: LotResolution;
   selfTradeGroupAssigned?: AssignSelfTradeGroup;
   gatewaySessionUpdated?: GatewaySessionUpdated;
+  quotesSet?: QuotesSet;
+  quoteProtectionSet?: SetQuoteProtection;
+  quoteProtectionTriggered?: QuoteProtectionTriggered;
 }
 
 /** A transfer settled or, if it is pending, reserved its amount. */
@@ -5267,6 +5441,8 @@ export interface OrderTermsSet {
   protectionRate?: number;
   leaseId: bigint;
   shortSale: boolean;
+  deadline: bigint;
+  keepOnDisconnect: boolean;
 }
 
 /** The hidden quantity of an iceberg order changed. A trade changes only the displayed quantity, so it does not by
@@ -5496,6 +5672,8 @@ export interface Market {
   unitFees?: UnitFees;
   /** The cause of the current phase; unspecified if the phase has not been set at feature level 4. */
   phaseSetBy?: PhaseSetter;
+  /** The minimum notional of an order; 0 for none. */
+  notionalMin: bigint;
 }
 
 export interface Account {
@@ -5576,6 +5754,10 @@ export interface Order {
   leaseId: bigint;
   /** The order is marked as a short sale. */
   shortSale: boolean;
+  /** The order was entered by a MassQuote. Its client order id is that command's, and does not identify it. */
+  quote: boolean;
+  /** The order is exempt from session timers and leases. */
+  keepOnDisconnect: boolean;
 }
 
 export interface PendingTransfer {
@@ -7243,6 +7425,41 @@ export interface SessionTimer {
   leaseId: bigint;
 }
 
+export interface GetQuotesRequestInput {
+  accountId?: bigint | string;
+  consistency?: ConsistencyInput;
+}
+
+export interface GetQuotesResponse {
+  /** The open quotes, by market and side. An account has at most 4,096. */
+  quotes: OpenQuote[];
+  /** The protections, in asset id order. */
+  protections: QuoteProtection[];
+  /** Whether new quotes are rejected, as of the ledger's last command. */
+  blocked: boolean;
+  /** The end of that block, in nanoseconds since the Unix epoch; 0 if it requires a reset. */
+  blockedUntil: bigint;
+  position?: Position;
+}
+
+/** A bid or an ask in the book. */
+export interface OpenQuote {
+  marketId: number;
+  side?: Side;
+  price: bigint;
+  open: bigint;
+  orderId: bigint;
+}
+
+/** The limits for one asset, and what the current window has counted. */
+export interface QuoteProtection {
+  limits?: SetQuoteProtection;
+  /** The sum of purchases and sales. */
+  traded: bigint;
+  /** Purchases minus sales. */
+  net: bigint;
+}
+
 export interface GetOrderStatesRequestInput {
   /** 1 to 1,000 orders. */
   orderIds?: ReadonlyArray<bigint>;
@@ -8867,6 +9084,8 @@ export interface Calls {
   GetFeeRates: { request: GetFeeRatesRequestInput; response: GetFeeRatesResponse };
   /** Returns the state of an account's dead man's switch and of its cancel-on-disconnect timers. */
   GetCancelTimers: { request: GetCancelTimersRequestInput; response: GetCancelTimersResponse };
+  /** Returns an account's open quotes, and the state of their protection. */
+  GetQuotes: { request: GetQuotesRequestInput; response: GetQuotesResponse };
   /** Returns orders as they were at a past event, so that a reader of the event stream need not store them. */
   GetOrderStates: { request: GetOrderStatesRequestInput; response: GetOrderStatesResponse };
   /** Returns the owner and the saved data of a gateway's session. */

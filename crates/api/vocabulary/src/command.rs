@@ -18,6 +18,7 @@ mod master_data;
 mod orders;
 mod plan;
 mod production;
+mod quotes;
 mod receipts;
 mod resolution;
 mod rework;
@@ -48,6 +49,7 @@ pub use master_data::*;
 pub use orders::*;
 pub use plan::*;
 pub use production::*;
+pub use quotes::*;
 pub use receipts::*;
 pub use resolution::*;
 pub use rework::*;
@@ -374,8 +376,8 @@ impl Command {
         }
     }
 
-    /// Puts an order or a session timer command that has no lease under `lease`. The fingerprint does not change,
-    /// because a retry can arrive on a connection that holds another lease, or none.
+    /// Puts an order, a mass quote or a session timer command that has no lease under `lease`. The fingerprint does not
+    /// change, because a retry can arrive on a connection that holds another lease, or none.
     ///
     /// # Panics
     /// Panics for any other command.
@@ -389,6 +391,7 @@ impl Command {
                 self.body = Body::EnterOrder(Box::new(EnterOrder { order: order.clone(), terms: vec![term] }));
             }
             Body::EnterOrder(enter) => enter.terms.push(term),
+            Body::MassQuote(quotes) => quotes.lease = Some(lease),
             Body::CancelSessionAfter(set) => set.lease = Some(lease),
             other => unreachable!("{other:?} cannot have a lease"),
         }

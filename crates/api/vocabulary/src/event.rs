@@ -12,6 +12,7 @@ mod gateway;
 mod lots;
 mod plan;
 mod production;
+mod quotes;
 mod record;
 mod reversal;
 mod rework;
@@ -28,8 +29,9 @@ use crate::command::{
     AddAuditEntry, AmendMarket, Annotations, AssignFeeTier, AssignSelfTradeGroup, CarryOverValue, CreateAccount,
     CreateAsset, CreateMarket, DefineBom, DefineItem, DefinePlant, DelistMarket, DescribeItem, FeeRates, LotResolution,
     NewOrder, OrderTerm, ReceiptTerms, ReleaseIssuedLot, RevalueStock, SetAccountAsset, SetAccountState, SetCalendar,
-    SetFeeTier, SetKeyWindow, SetMarketPhase, SetMarketSchedule, SetPlanLines, SetPriceBands, SetReferencePrice,
-    SetStockPolicy, SetTradingHours, SetTradingLimits, SetWorkCentre, SuspendMarket, Transfer, UpdateItem,
+    SetFeeTier, SetKeyWindow, SetMarketPhase, SetMarketSchedule, SetPlanLines, SetPriceBands, SetQuoteProtection,
+    SetReferencePrice, SetStockPolicy, SetTradingHours, SetTradingLimits, SetWorkCentre, SuspendMarket, Transfer,
+    UpdateItem,
 };
 use crate::figures::Rejected;
 use crate::rejection::Rejection;
@@ -51,6 +53,7 @@ pub use production::{
     OperationReported, ReservationLost, StockMoved, WorkOrderChanged, WorkOrderCompleted, WorkOrderCreated,
     WorkOrderReleased,
 };
+pub use quotes::{QuoteProtectionTriggered, QuoteResult, QuotesSet};
 pub use record::{Event, Origin, Record, RecordHead, RecordView};
 pub use reversal::{Reversible, TransferReversed};
 pub use rework::{CompletionUndone, MaterialsChanged, WorkOrderReplanned};
@@ -262,6 +265,12 @@ tagged! {
         121 => SelfTradeGroupAssigned(Box<AssignSelfTradeGroup>),
         /// A gateway's session was claimed, saved, released or forgotten.
         122 => GatewaySessionUpdated(Box<GatewaySessionUpdated>),
+        /// A mass quote was applied.
+        123 => QuotesSet(Box<QuotesSet>),
+        /// The protection of an account's quotes was set or removed.
+        124 => QuoteProtectionSet(Box<SetQuoteProtection>),
+        /// A fill reached a limit of that protection.
+        125 => QuoteProtectionTriggered(QuoteProtectionTriggered),
         /// A market was suspended, or its suspension was lifted.
         100 => MarketSuspended(SuspendMarket),
         /// A market's reference price was set.

@@ -339,6 +339,12 @@ numbered! {
         /// The receiver has too many later deliveries to find the demand to reopen. Return the goods, and add a demand
         /// line.
         DemandRefilled = 197,
+        /// The account's quote protection was triggered. Wait for the block to end, or reset it.
+        QuotingBlocked = 198,
+        /// The order reached the ledger after its deadline.
+        DeadlinePassed = 199,
+        /// The order's notional is below the market's minimum.
+        NotionalBelowMin = 200,
     }
 }
 

@@ -5,8 +5,8 @@
 
 use crate::command::{LotChange, Scope};
 use crate::event::{
-    BlockedStock, EventBody, ExecType, Execution, LotSet, MissingMaterial, Posting, RecordView, ReportState, Right,
-    TradeReport,
+    BlockedStock, EventBody, ExecType, Execution, LotSet, MissingMaterial, Posting, QuoteResult, RecordView,
+    ReportState, Right, TradeReport,
 };
 use crate::figures::{Figure, Rejected};
 use crate::production::Shortage;
@@ -54,6 +54,8 @@ pub struct Summary {
     pub quarantined: Vec<LotSet>,
     /// The command's holidays and early closes that were not stored, because they are in the past.
     pub past_dates: Box<[Day]>,
+    /// The result for each side of a mass quote.
+    pub quotes: Box<[QuoteResult]>,
 }
 
 /// The result of a command on a trade report, or of a trade correction.
@@ -164,6 +166,7 @@ impl Summary {
             capture: None,
             quarantined: Vec::new(),
             past_dates: Box::default(),
+            quotes: Box::default(),
         };
         let mut own = None;
         for (sequence, body, _) in record.events() {
@@ -187,6 +190,10 @@ impl Summary {
                     summary.set_leg_amount(leg.leg, leg.amount);
                 }
                 EventBody::MassCancelled(mass) => summary.cancelled_count = Some(mass.count),
+                EventBody::QuotesSet(set) => {
+                    summary.cancelled_count = Some(set.cancelled_others);
+                    summary.quotes = quotes_after(&set.results, record, sequence);
+                }
                 // A write-off or a delisting can end reports too, but its result does not report them.
                 EventBody::TradeReported(report) if is_about_report(record) => {
                     summary.capture.get_or_insert_default().report = Some(**report);
@@ -252,6 +259,19 @@ impl Summary {
 #[cold]
 fn cancelled_orders(record: RecordView<'_>) -> u32 {
     record.bodies().filter(|body| matches!(body, EventBody::OrderCancelled(_))).count() as u32
+}
+
+/// Returns the results of a mass quote at the end of its record. The stop orders that its trades trigger follow the
+/// event `set_at`, and can trade with the new quotes.
+fn quotes_after(results: &[QuoteResult], record: RecordView<'_>, set_at: Sequence) -> Box<[QuoteResult]> {
+    let mut results: Box<[QuoteResult]> = results.into();
+    let later = record.events().filter(|(sequence, ..)| *sequence > set_at);
+    for execution in later.flat_map(|(_, body, _)| body.executions()) {
+        if let Some(result) = results.iter_mut().find(|result| result.order == Some(execution.order)) {
+            result.open = execution.open;
+        }
+    }
+    results
 }
 
 /// Returns whether the record's command reports, confirms or withdraws a trade.

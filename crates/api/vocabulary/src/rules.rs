@@ -164,8 +164,8 @@ pub enum Rule {
     /// deliveries of their own (`plants/undone_demand.rs`). A correction delivers the units that it adds. This
     /// applies only to originals from this level. A delivery consumes any number of lines, and their total is limited.
     UndoRestoresDemand,
-    /// A new leader extends each lease at once, to one timeout from then. Previously it added a whole timeout to the
-    /// lease's end.
+    /// A new leader extends each lease at once, to one timeout from then, and a long outage ends a lease. Previously a
+    /// new leader added a whole timeout to the lease's end, however long ago that was.
     LeasesExtendedAtElection,
     /// The guards that level 4 added reject only the harmful cases, and accept the others as level 3 did.
     NarrowGuards,

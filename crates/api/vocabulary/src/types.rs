@@ -424,6 +424,8 @@ numbered! {
         GoodsGone = 20,
         /// The principal that entered the order was suspended.
         PrincipalSuspended = 21,
+        /// The order was a quote, and its account's quote protection was triggered.
+        QuoteProtection = 22,
     }
 }
 
@@ -449,7 +451,8 @@ impl CancelReason {
             | Self::NotCalledAgain
             | Self::PriceBand
             | Self::GoodsGone
-            | Self::PrincipalSuspended => OrderStatus::Cancelled,
+            | Self::PrincipalSuspended
+            | Self::QuoteProtection => OrderStatus::Cancelled,
         }
     }
 }

@@ -92,6 +92,8 @@ bugs! {
     RunningBackupReused = "running-backup-reused",
     /// An order is accepted under a lease that has ended.
     OrderOutlivesLease = "order-outlives-lease",
+    /// A lease is extended after a long outage, so its stale quotes can trade.
+    StaleLeaseExtended = "stale-lease-extended",
     /// The end of a lease cancels the orders of the account's other leases too.
     LeaseCancelsOthers = "lease-cancels-others",
     /// A node serves its data although the backup target records a later event.

@@ -12,7 +12,7 @@ use crate::errors::ApiError;
 use crate::limits::{LEG_AMOUNTS_MAX, UTC_OFFSETS_MAX};
 use crate::sequencer::Batch;
 use counterfoil_core::Command;
-use counterfoil_core::command::{Body, OrderRef, Scope, SetAccess};
+use counterfoil_core::command::{Body, OrderRef, OrderTerm, Scope, SetAccess};
 use counterfoil_core::event::Right;
 use counterfoil_core::history::Original;
 use counterfoil_core::rules::{RUNNING_CALENDARS_SINCE, SEPARATE_ISSUERS_SINCE};
@@ -75,6 +75,14 @@ impl RequestMeta {
             Body::AmendOrder(amend) => Some((amend.account, amend.order)),
             Body::CancelOrder(cancel) => Some((cancel.account, cancel.order)),
             Body::NewOrder(_) | Body::Transfer(_) => None,
+            Body::EnterOrder(enter) => {
+                batch.has_deadline |= enter.terms.iter().any(|term| matches!(term, OrderTerm::Deadline(_)));
+                None
+            }
+            Body::MassQuote(quotes) => {
+                batch.has_deadline |= quotes.deadline.is_some();
+                None
+            }
             _ => {
                 if command.key().scope == Scope::Production {
                     batch.note_production(command, caller.access_policy().level);
@@ -399,6 +407,7 @@ fn check_prices(command: &Command, caller: &Caller) -> Result<(), ApiError> {
         Body::ReportTrade(it) => it.market,
         Body::SetReferencePrice(it) => it.market,
         Body::AmendMarket(it) if it.tick.is_some() => it.market,
+        Body::MassQuote(it) if let Some(fine) = it.quoted_markets().find(|id| would_misread(caller, *id)) => fine,
         _ => return Ok(()),
     };
     if would_misread(caller, market) { Err(ApiError::FinePrices(market.0)) } else { Ok(()) }

@@ -79,6 +79,7 @@ pub const RPCS: &[Rpc] = &[
     ("/counterfoil.v1.TradingService/ListFeeTiers", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.TradingService/GetFeeRates", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.TradingService/GetCancelTimers", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.TradingService/GetQuotes", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.TradingService/GetOrderStates", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.TradingService/GetGatewaySession", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.ProductionService/GetPlant", Purpose::Read, Kind::Call),

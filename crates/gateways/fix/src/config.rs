@@ -118,6 +118,8 @@ pub struct SessionConfig {
     pub encoding: Encoding,
     /// The time after a disconnect within which the session's orders are cancelled; 0 keeps them.
     pub cancel_on_disconnect_seconds: u32,
+    /// Whether good-till-cancel and good-till-date orders are exempt from cancel on disconnect.
+    pub keep_multi_day_orders: bool,
     /// The maximum rate of incoming messages; 0 disables the limit.
     pub messages_per_second: u32,
     /// The maximum slippage of a market order that states no worst price.
@@ -157,6 +159,7 @@ impl Default for SessionConfig {
             time_zone: None,
             encoding: Encoding::Utf8,
             cancel_on_disconnect_seconds: 0,
+            keep_multi_day_orders: false,
             messages_per_second: 1_000,
             market_protection_percent: 5,
         }

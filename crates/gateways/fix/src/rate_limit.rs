@@ -58,8 +58,8 @@ impl RateLimit {
         if self.per_second == 0.0 {
             return Admission::Accept;
         }
-        // OrderCancelRequest and OrderMassCancelRequest.
-        if matches!(msg_type, Some("F" | "q")) {
+        // OrderCancelRequest, OrderMassCancelRequest and QuoteCancel.
+        if matches!(msg_type, Some("F" | "q" | "Z")) {
             self.cancel_tokens -= 1.0;
             return Admission::Accept;
         }
@@ -96,7 +96,7 @@ mod tests {
             limit.refill(true);
             let mut accepted = 0;
             while !limit.is_paused() {
-                assert_eq!(limit.admit(Some(["F", "q"][accepted % 2])), Admission::Accept);
+                assert_eq!(limit.admit(Some(["F", "q", "Z"][accepted % 3])), Admission::Accept);
                 accepted += 1;
             }
             assert_eq!(accepted, burst);

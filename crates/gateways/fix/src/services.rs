@@ -55,7 +55,7 @@ impl Services {
 impl Application for Services {
     async fn accept(&mut self, request: Message, is_throttled: bool) -> Result<(), Error> {
         match (request.msg_type(), self.kind, &mut self.orders) {
-            ("D" | "F" | "G" | "H" | "q" | "AF", SessionKind::Trading, Some(orders)) => {
+            ("D" | "F" | "G" | "H" | "q" | "AF" | "i" | "Z", SessionKind::Trading, Some(orders)) => {
                 let may_be_old = !matches!(request.msg_type(), "H" | "AF") && self.day.may_be_after(&request);
                 let refusal = may_be_old.then_some(Failure::EarlierDay).or(is_throttled.then_some(Failure::Throttled));
                 orders.accept(request, refusal).await?;

@@ -46,6 +46,7 @@ pub(crate) fn command_of(record: &api::Record, metadata: &AccountMetadata, ledge
 pub(crate) fn take_anonymous_lease(command: &mut api::Command) -> Option<LeaseId> {
     let lease_id = match &mut command.body {
         Some(Body::NewOrder(it)) => &mut it.lease_id,
+        Some(Body::MassQuote(it)) => &mut it.lease_id,
         Some(Body::CancelSessionAfter(it)) => &mut it.lease_id,
         _ => return None,
     };
@@ -210,6 +211,9 @@ fn from_event(event: &Event) -> Option<Body> {
         | Event::FeeTierSet(_)
         | Event::FeeTierAssigned(_)
         | Event::SelfTradeGroupAssigned(_)
+        | Event::QuotesSet(_)
+        | Event::QuoteProtectionSet(_)
+        | Event::QuoteProtectionTriggered(_)
         | Event::MarketSuspended(_)
         | Event::ReferencePriceSet(_)
         | Event::AuctionRulesSet(_)
@@ -298,6 +302,8 @@ fn from_record(event: &Event, record: &api::Record) -> Option<Body> {
                 session_id: it.session_id,
                 lease_id: it.lease_id,
                 short_sale: it.short_sale,
+                deadline: it.deadline,
+                keep_on_disconnect: it.keep_on_disconnect,
                 protection_rate: it.protection_rate,
                 pricing: order.pricing.filter(|_| it.protection_rate.is_none()),
                 ..order

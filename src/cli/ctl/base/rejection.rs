@@ -42,6 +42,7 @@ fn advice(body: &Body, result: &api::CommandResult) -> Option<&'static str> {
     Some(match (result.rejection(), body) {
         (Rejection::PeriodClosed, Body::ClosePeriod(_)) => "To move the closing date back, reopen the period.",
         (Rejection::UnknownFeeTier, _) => "List the tiers with `fee-tier list`.",
+        (Rejection::QuotingBlocked, _) => "`quote show` has the end of the block, and `quote reset` lifts it.",
         (Rejection::LotExpiryDiffers, _) => "Use another lot number, or set the lot's date with `inventory expiry`.",
         (Rejection::SourceBlocked, Body::Disassemble(_)) => {
             "To recover the parts for use, disassemble with --release REASON."

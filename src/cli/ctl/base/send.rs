@@ -109,7 +109,10 @@ impl Context {
     async fn print_outcome(&mut self, result: &api::CommandResult) -> Result<(), CliError> {
         self.print_result(result).await?;
         match (result.rejection, &result.order) {
-            (0, _) => Ok(()),
+            (0, _) => match result.quotes.iter().filter(|side| side.rejection != 0).count() {
+                0 => Ok(()),
+                count => Err(CliError::Check(format!("{count} of {} sides were rejected", result.quotes.len()))),
+            },
             (_, None) if result.lacking.is_empty() => Err(CliError::Rejected(self.rejection_summary(result).await)),
             (reason, None) => {
                 let lacking = self.format_shortages(&result.lacking).await?;
@@ -184,7 +187,19 @@ impl Context {
         }
         facts.print()?;
         self.print_shortages(&result.lacking).await?;
+        self.print_quote_results(&result.quotes).await?;
         if result.balances.is_empty() { Ok(()) } else { self.print_balances_after(&result.balances).await }
+    }
+
+    async fn print_quote_results(&mut self, results: &[api::QuoteResult]) -> Result<(), CliError> {
+        let rows = self.with_markets(results, |result| result.market_id).await?;
+        Table::of(&rows)
+            .market()
+            .text("side", |(result, _)| words::side(result.side))
+            .number("order", |(result, _)| nonzero(result.order_id))
+            .quantity("open", |result| result.open)
+            .text("rejection", |(result, _)| nonzero(result.rejection).map(words::rejection))
+            .print_unless_empty()
     }
 
     /// Prints material shortages, if there are any.

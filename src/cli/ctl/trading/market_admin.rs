@@ -3,7 +3,7 @@
 use super::fee_tier::fee_rate;
 use super::market_display::{EMPTY_RANGE, print_auction_rules, show};
 use super::unit_fees::UnitFeeOptions;
-use crate::cli::ctl::base::values::{optional, positive};
+use crate::cli::ctl::base::values::{optional, parse, positive};
 use crate::cli::ctl::base::{CliError, Context, Key, warn, warn_of_reset};
 use crate::client::api::{self, command::Body};
 use crate::client::{notation, random_id};
@@ -67,6 +67,9 @@ pub struct Amend {
     /// New maximum notional value (price × quantity) of one order, in the quote asset
     #[arg(long, group = "terms")]
     notional_max: Option<String>,
+    /// New minimum notional value of one order, in the quote asset; 0 removes it
+    #[arg(long, group = "terms")]
+    notional_min: Option<String>,
     /// New fee rate for the resting order, such as 0.1% or 10bp; a bare number is in millionths. A negative rate
     /// is a rebate
     #[arg(long, group = "terms", value_name = "RATE", value_parser = fee_rate, allow_hyphen_values = true)]
@@ -144,6 +147,7 @@ async fn amend(context: &mut Context, args: Amend) -> Result<(), CliError> {
         lot: optional("--lot", args.lot.as_deref(), market.base.scale)?,
         quantity_max: optional("--quantity-max", args.quantity_max.as_deref(), market.base.scale)?,
         notional_max: optional("--notional-max", args.notional_max.as_deref(), market.quote.scale)?,
+        notional_min: args.notional_min.map(|text| parse("--notional-min", &text, market.quote.scale)).transpose()?,
         maker_fee: args.maker_fee,
         taker_fee: args.taker_fee,
         unit_fees: args.unit_fees.parse(&market, market.market.unit_fees.unwrap_or_default())?,

@@ -64,6 +64,7 @@ pub async fn print_details(context: &mut Context, named: &Market) -> Result<(), 
     let mut facts = Facts::default();
     facts.add("maximum quantity", named.quantity(market.quantity_max));
     facts.add("maximum notional", named.money(market.notional_max));
+    facts.add("minimum notional", nonzero(market.notional_min).map(|minimum| named.money(minimum)));
     facts.add("price decimals", nonzero(market.price_decimals));
     unit_fees::add_facts(&mut facts, market.unit_fees, named);
     let reference = nonzero(market.reference_price).filter(|price| *price != market.last_price);

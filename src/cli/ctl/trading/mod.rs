@@ -10,6 +10,7 @@ mod market_admin;
 mod market_display;
 pub mod order;
 pub mod position;
+pub mod quote;
 pub mod trade;
 mod trade_capture;
 mod unit_fees;

@@ -178,6 +178,12 @@ pub struct Place {
     /// Cancel the order when this lease of the account ends. `order cancel-all-after --lease` grants a lease
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u64).range(1..))]
     lease: Option<u64>,
+    /// Exempt a good-till-cancel or good-till-date order from session timers and leases
+    #[arg(long, conflicts_with = "lease")]
+    keep_on_disconnect: bool,
+    /// Reject the order if it reaches the ledger after this time, such as 2027-01-31T17:00:00Z (UTC unless a zone is given)
+    #[arg(long, value_name = "TIME", value_parser = notation::time)]
+    deadline: Option<u64>,
     /// Mark a sell order as a short sale, for reports
     #[arg(long)]
     short_sale: bool,
@@ -321,6 +327,8 @@ async fn place_order(context: &mut Context, place: Place) -> Result<(), CliError
         session_id: place.session.unwrap_or(0),
         lease_id: place.lease.unwrap_or(0),
         short_sale: place.short_sale,
+        keep_on_disconnect: place.keep_on_disconnect,
+        deadline: place.deadline.map_or(0, |deadline| deadline.max(1)),
         stop_limit_price: price("--then-limit", place.then_limit)?,
         stop_worst_price: price("--then-worst", place.then_worst)?,
     };
@@ -421,6 +429,8 @@ fn terms(order: &api::Order, market: &Market) -> String {
         None => String::new(),
     }];
     parts.extend(order.short_sale.then(|| "short sale".to_owned()));
+    parts.extend(order.quote.then(|| "quote".to_owned()));
+    parts.extend(order.keep_on_disconnect.then(|| "kept on disconnect".to_owned()));
     parts.extend(order.protection_rate.map(|rate| format!("protection {}", format_percent(rate))));
     parts.extend(nonzero(order.trail_rate).map(|rate| format!("trail {}", format_percent(rate))));
     for (name, price) in [

@@ -1,10 +1,13 @@
-//! Audits leases: no order outlives its lease, and the end of a lease cancels no order of another.
+//! Audits leases: no order outlives its lease, a long outage ends a lease, and the end of a lease cancels no order of another.
 
 use counterfoil_core::command::{Body, Command, OrderTerms};
 use counterfoil_core::event::{EventBody, Record, SessionTimerSet};
 use counterfoil_core::types::{AccountId, LeaseId, SessionId, Term, Timestamp};
 
 use super::Fold;
+
+/// The time after its end from which a lease must not be extended, in nanoseconds.
+const STALE_AFTER: u64 = 10_000_000_000;
 
 /// A lease that has not ended.
 #[derive(Debug, Clone, Copy)]
@@ -34,9 +37,19 @@ impl Fold {
                 EventBody::SessionTimerSet(set @ SessionTimerSet { lease: Some(id), .. }) => {
                     self.set_lease(set, *id, record, command);
                 }
+                EventBody::Trade(trade) => {
+                    for order in [trade.maker, trade.taker].map(|id| &self.orders[&id]) {
+                        let lease = order.terms.lease.and_then(|id| self.venue.leases.get(&(order.account, id)));
+                        assert!(!lease.is_some_and(|it| self.is_stale(it)), "a stale order traded: {record:?}");
+                    }
+                }
                 _ => {}
             }
         }
+    }
+
+    fn is_stale(&self, lease: &Lease) -> bool {
+        self.level >= 5 && self.time.0.saturating_sub(lease.ends_at.0) > STALE_AFTER
     }
 
     fn set_lease(&mut self, set: &SessionTimerSet, id: LeaseId, record: &Record, command: Option<&Command>) {
@@ -49,6 +62,8 @@ impl Fold {
                 let is_extended = command.is_none();
                 let may_extend = before.is_some_and(|before| before.term != record.stamp.term || !before.is_extended);
                 assert!(!is_extended || may_extend, "one leader extended a lease twice: {record:?}");
+                let was_stale = before.is_some_and(|before| self.is_stale(&before));
+                assert!(!was_stale, "a stale lease was extended, so its orders can trade: {record:?}");
                 // From level 5, an election does not use up the extension for a stall.
                 let elected =
                     before.filter(|before| is_extended && before.term != record.stamp.term && self.level >= 5);
@@ -76,7 +91,10 @@ impl Fold {
         if lease.is_disabled {
             return;
         }
-        assert_eq!(lease.term, record.stamp.term, "a change of leader ended a lease: {record:?}");
+        assert!(
+            lease.term == record.stamp.term || self.is_stale(&lease),
+            "a change of leader ended a lease: {record:?}"
+        );
         let is_successor = |(key, other): (&(AccountId, LeaseId), &Lease)| {
             key.0 == account && other.session == lease.session && !other.is_disabled
         };

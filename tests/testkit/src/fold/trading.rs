@@ -88,8 +88,12 @@ impl Fold {
                 let order = self.orders.get_mut(&it.order).expect("known");
                 assert_eq!((order.account, order.market, order.side), (it.account, it.market, it.side));
                 assert!(std::mem::take(&mut order.is_reached), "{order:?} triggered early");
-                let remaining =
-                    OrderTerms { session: order.terms.session, lease: order.terms.lease, ..OrderTerms::default() };
+                let remaining = OrderTerms {
+                    session: order.terms.session,
+                    lease: order.terms.lease,
+                    is_kept_on_disconnect: order.terms.is_kept_on_disconnect,
+                    ..OrderTerms::default()
+                };
                 let terms = std::mem::replace(&mut order.terms, remaining);
                 assert_eq!(
                     (order.priority == Sequence(0), order.open),

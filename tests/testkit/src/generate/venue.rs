@@ -10,7 +10,7 @@ use counterfoil_core::command::{
 use counterfoil_core::event::{ReportState, TradeReport};
 use counterfoil_core::types::{
     AccountId, Amount, Code, FeeRate, LeaseId, MarketId, Phase, Price, Quantity, Sequence, SessionId, Side, Text,
-    Timestamp,
+    TimeInForce, Timestamp,
 };
 use counterfoil_rng::Rng;
 
@@ -69,6 +69,7 @@ impl Generator {
             }
             VenueKind::Calendar if fold.level >= 4 => self.calendar(rng, fold, market),
             VenueKind::Hours | VenueKind::Calendar => self.hours(rng, market),
+            VenueKind::AmendOrder if fold.level >= 5 && rng.chance(60) => self.quoting(rng, fold),
             VenueKind::AmendOrder => self.amend_order(rng, fold),
             VenueKind::SessionTimer if fold.level >= 4 && rng.chance(25) => gateway_session(rng),
             VenueKind::SessionTimer => {
@@ -147,13 +148,23 @@ impl Generator {
             terms.extend((order.side == Side::Sell && rng.chance(5)).then_some(OrderTerm::ShortSale(true)));
             let leases = fold.venue.leases.keys().filter(|(account, _)| *account == order.account);
             let leases: Vec<_> = leases.map(|(_, lease)| *lease).collect();
-            if !leases.is_empty() && rng.chance(50) {
+            if fold.level >= 5 && rng.chance(5) {
+                terms.push(OrderTerm::Deadline(self.entry_deadline(rng)));
+            }
+            if fold.level >= 5 && order.time_in_force == TimeInForce::GoodTillCancel && rng.chance(10) {
+                terms.push(OrderTerm::KeptOnDisconnect(true));
+            } else if !leases.is_empty() && rng.chance(50) {
                 terms.push(OrderTerm::Lease(*rng.pick(&leases)));
             } else if rng.chance(2) {
                 terms.push(OrderTerm::Lease(self.lease(rng)));
             }
         }
         if terms.is_empty() { Body::NewOrder(order) } else { Body::EnterOrder(Box::new(EnterOrder { order, terms })) }
+    }
+
+    /// Returns a deadline that has just passed, is now, or is a second away.
+    pub(super) fn entry_deadline(&self, rng: &mut Rng) -> Timestamp {
+        Timestamp(*rng.pick(&[self.now.0 - 1, self.now.0, self.now.0 + SECOND]))
     }
 
     fn lease(&self, rng: &mut Rng) -> LeaseId {
@@ -176,6 +187,7 @@ impl Generator {
             maker_fee: rng.chance(50).then_some(FeeRate(maker)),
             taker_fee: rng.chance(60).then_some(FeeRate(taker)),
             unit_fees: (fold.level >= 4 && rng.chance(50)).then(|| unit_fees(rng)),
+            notional_min: (fold.level >= 5 && rng.chance(20)).then(|| Amount(*rng.pick(&[0, 20, 500]))),
         }))
     }
 

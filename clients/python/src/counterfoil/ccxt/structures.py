@@ -73,7 +73,10 @@ class Structures:
             "limits": {
                 "amount": {"min": self._number(market.lot), "max": self._number(market.quantity_max)},
                 "price": {"min": self._number(market.tick), "max": None},
-                "cost": {"min": None, "max": self._number(market.notional_max)},
+                "cost": {
+                    "min": self._number(market.notional_min) if market.notional_min else None,
+                    "max": self._number(market.notional_max),
+                },
                 "leverage": {"min": None, "max": None},
             },
             "info": market,

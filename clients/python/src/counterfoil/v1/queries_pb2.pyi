@@ -63,7 +63,7 @@ class Asset(_message.Message):
     def __init__(self, asset_id: _Optional[int] = ..., code: _Optional[str] = ..., scale: _Optional[int] = ..., kind: _Optional[_Union[_types_pb2.AssetKind, str]] = ...) -> None: ...
 
 class Market(_message.Message):
-    __slots__ = ("market_id", "symbol", "base_asset_id", "quote_asset_id", "tick", "lot", "maker_fee", "taker_fee", "fee_account_id", "quantity_max", "notional_max", "phase", "last_price", "bands", "auction_price", "reopens_at", "schedule", "suspended", "delisted", "auction_rules", "calendar", "band_low", "band_high", "schedule_ends_at", "reference_price", "auction_kind", "trading_date", "price_decimals", "unit_fees", "phase_set_by")
+    __slots__ = ("market_id", "symbol", "base_asset_id", "quote_asset_id", "tick", "lot", "maker_fee", "taker_fee", "fee_account_id", "quantity_max", "notional_max", "phase", "last_price", "bands", "auction_price", "reopens_at", "schedule", "suspended", "delisted", "auction_rules", "calendar", "band_low", "band_high", "schedule_ends_at", "reference_price", "auction_kind", "trading_date", "price_decimals", "unit_fees", "phase_set_by", "notional_min")
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     SYMBOL_FIELD_NUMBER: _ClassVar[int]
     BASE_ASSET_ID_FIELD_NUMBER: _ClassVar[int]
@@ -94,6 +94,7 @@ class Market(_message.Message):
     PRICE_DECIMALS_FIELD_NUMBER: _ClassVar[int]
     UNIT_FEES_FIELD_NUMBER: _ClassVar[int]
     PHASE_SET_BY_FIELD_NUMBER: _ClassVar[int]
+    NOTIONAL_MIN_FIELD_NUMBER: _ClassVar[int]
     market_id: int
     symbol: str
     base_asset_id: int
@@ -124,7 +125,8 @@ class Market(_message.Message):
     price_decimals: int
     unit_fees: _venue_pb2.UnitFees
     phase_set_by: _venue_pb2.PhaseSetter
-    def __init__(self, market_id: _Optional[int] = ..., symbol: _Optional[str] = ..., base_asset_id: _Optional[int] = ..., quote_asset_id: _Optional[int] = ..., tick: _Optional[int] = ..., lot: _Optional[int] = ..., maker_fee: _Optional[int] = ..., taker_fee: _Optional[int] = ..., fee_account_id: _Optional[int] = ..., quantity_max: _Optional[int] = ..., notional_max: _Optional[int] = ..., phase: _Optional[_Union[_types_pb2.Phase, str]] = ..., last_price: _Optional[int] = ..., bands: _Optional[_Union[_commands_pb2.PriceBands, _Mapping]] = ..., auction_price: _Optional[int] = ..., reopens_at: _Optional[int] = ..., schedule: _Optional[_Iterable[_Union[_commands_pb2.PhaseChange, _Mapping]]] = ..., suspended: bool = ..., delisted: bool = ..., auction_rules: _Optional[_Union[_venue_pb2.AuctionRules, _Mapping]] = ..., calendar: _Optional[_Union[_venue_pb2.TradingCalendar, _Mapping]] = ..., band_low: _Optional[int] = ..., band_high: _Optional[int] = ..., schedule_ends_at: _Optional[int] = ..., reference_price: _Optional[int] = ..., auction_kind: _Optional[_Union[_types_pb2.AuctionKind, str]] = ..., trading_date: _Optional[str] = ..., price_decimals: _Optional[int] = ..., unit_fees: _Optional[_Union[_venue_pb2.UnitFees, _Mapping]] = ..., phase_set_by: _Optional[_Union[_venue_pb2.PhaseSetter, str]] = ...) -> None: ...
+    notional_min: int
+    def __init__(self, market_id: _Optional[int] = ..., symbol: _Optional[str] = ..., base_asset_id: _Optional[int] = ..., quote_asset_id: _Optional[int] = ..., tick: _Optional[int] = ..., lot: _Optional[int] = ..., maker_fee: _Optional[int] = ..., taker_fee: _Optional[int] = ..., fee_account_id: _Optional[int] = ..., quantity_max: _Optional[int] = ..., notional_max: _Optional[int] = ..., phase: _Optional[_Union[_types_pb2.Phase, str]] = ..., last_price: _Optional[int] = ..., bands: _Optional[_Union[_commands_pb2.PriceBands, _Mapping]] = ..., auction_price: _Optional[int] = ..., reopens_at: _Optional[int] = ..., schedule: _Optional[_Iterable[_Union[_commands_pb2.PhaseChange, _Mapping]]] = ..., suspended: bool = ..., delisted: bool = ..., auction_rules: _Optional[_Union[_venue_pb2.AuctionRules, _Mapping]] = ..., calendar: _Optional[_Union[_venue_pb2.TradingCalendar, _Mapping]] = ..., band_low: _Optional[int] = ..., band_high: _Optional[int] = ..., schedule_ends_at: _Optional[int] = ..., reference_price: _Optional[int] = ..., auction_kind: _Optional[_Union[_types_pb2.AuctionKind, str]] = ..., trading_date: _Optional[str] = ..., price_decimals: _Optional[int] = ..., unit_fees: _Optional[_Union[_venue_pb2.UnitFees, _Mapping]] = ..., phase_set_by: _Optional[_Union[_venue_pb2.PhaseSetter, str]] = ..., notional_min: _Optional[int] = ...) -> None: ...
 
 class Account(_message.Message):
     __slots__ = ("account_id", "state", "issuer", "restricted", "user_data", "name", "type", "normal_side", "metadata", "self_trade_group")
@@ -151,7 +153,7 @@ class Account(_message.Message):
     def __init__(self, account_id: _Optional[int] = ..., state: _Optional[_Union[_types_pb2.AccountState, str]] = ..., issuer: bool = ..., restricted: bool = ..., user_data: _Optional[bytes] = ..., name: _Optional[str] = ..., type: _Optional[_Union[_accounting_pb2.AccountType, str]] = ..., normal_side: _Optional[_Union[_accounting_pb2.EntrySide, str]] = ..., metadata: _Optional[_Iterable[_Union[_accounting_pb2.MetadataEntry, _Mapping]]] = ..., self_trade_group: _Optional[str] = ...) -> None: ...
 
 class Order(_message.Message):
-    __slots__ = ("order_id", "client_order_id", "account_id", "market_id", "side", "status", "quantity", "filled", "open", "limit_price", "worst_price", "quote_budget", "time_in_force", "expires_at", "post_only", "self_trade_prevention", "filled_notional", "fees", "reserved", "accepted_at", "end_reason", "principal_id", "stop_price", "waiting", "display_quantity", "trail", "stop_limit_price", "stop_worst_price", "client_order_key", "trail_rate", "activation_price", "session_id", "details_unavailable", "protection_rate", "lease_id", "short_sale")
+    __slots__ = ("order_id", "client_order_id", "account_id", "market_id", "side", "status", "quantity", "filled", "open", "limit_price", "worst_price", "quote_budget", "time_in_force", "expires_at", "post_only", "self_trade_prevention", "filled_notional", "fees", "reserved", "accepted_at", "end_reason", "principal_id", "stop_price", "waiting", "display_quantity", "trail", "stop_limit_price", "stop_worst_price", "client_order_key", "trail_rate", "activation_price", "session_id", "details_unavailable", "protection_rate", "lease_id", "short_sale", "quote", "keep_on_disconnect")
     ORDER_ID_FIELD_NUMBER: _ClassVar[int]
     CLIENT_ORDER_ID_FIELD_NUMBER: _ClassVar[int]
     ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
@@ -188,6 +190,8 @@ class Order(_message.Message):
     PROTECTION_RATE_FIELD_NUMBER: _ClassVar[int]
     LEASE_ID_FIELD_NUMBER: _ClassVar[int]
     SHORT_SALE_FIELD_NUMBER: _ClassVar[int]
+    QUOTE_FIELD_NUMBER: _ClassVar[int]
+    KEEP_ON_DISCONNECT_FIELD_NUMBER: _ClassVar[int]
     order_id: int
     client_order_id: bytes
     account_id: int
@@ -224,7 +228,9 @@ class Order(_message.Message):
     protection_rate: int
     lease_id: int
     short_sale: bool
-    def __init__(self, order_id: _Optional[int] = ..., client_order_id: _Optional[bytes] = ..., account_id: _Optional[int] = ..., market_id: _Optional[int] = ..., side: _Optional[_Union[_types_pb2.Side, str]] = ..., status: _Optional[_Union[_types_pb2.OrderStatus, str]] = ..., quantity: _Optional[int] = ..., filled: _Optional[int] = ..., open: _Optional[int] = ..., limit_price: _Optional[int] = ..., worst_price: _Optional[int] = ..., quote_budget: _Optional[int] = ..., time_in_force: _Optional[_Union[_types_pb2.TimeInForce, str]] = ..., expires_at: _Optional[int] = ..., post_only: bool = ..., self_trade_prevention: _Optional[_Union[_types_pb2.SelfTradePrevention, str]] = ..., filled_notional: _Optional[int] = ..., fees: _Optional[int] = ..., reserved: _Optional[int] = ..., accepted_at: _Optional[int] = ..., end_reason: _Optional[_Union[_types_pb2.CancelReason, str]] = ..., principal_id: _Optional[int] = ..., stop_price: _Optional[int] = ..., waiting: bool = ..., display_quantity: _Optional[int] = ..., trail: _Optional[int] = ..., stop_limit_price: _Optional[int] = ..., stop_worst_price: _Optional[int] = ..., client_order_key: _Optional[str] = ..., trail_rate: _Optional[int] = ..., activation_price: _Optional[int] = ..., session_id: _Optional[int] = ..., details_unavailable: bool = ..., protection_rate: _Optional[int] = ..., lease_id: _Optional[int] = ..., short_sale: bool = ...) -> None: ...
+    quote: bool
+    keep_on_disconnect: bool
+    def __init__(self, order_id: _Optional[int] = ..., client_order_id: _Optional[bytes] = ..., account_id: _Optional[int] = ..., market_id: _Optional[int] = ..., side: _Optional[_Union[_types_pb2.Side, str]] = ..., status: _Optional[_Union[_types_pb2.OrderStatus, str]] = ..., quantity: _Optional[int] = ..., filled: _Optional[int] = ..., open: _Optional[int] = ..., limit_price: _Optional[int] = ..., worst_price: _Optional[int] = ..., quote_budget: _Optional[int] = ..., time_in_force: _Optional[_Union[_types_pb2.TimeInForce, str]] = ..., expires_at: _Optional[int] = ..., post_only: bool = ..., self_trade_prevention: _Optional[_Union[_types_pb2.SelfTradePrevention, str]] = ..., filled_notional: _Optional[int] = ..., fees: _Optional[int] = ..., reserved: _Optional[int] = ..., accepted_at: _Optional[int] = ..., end_reason: _Optional[_Union[_types_pb2.CancelReason, str]] = ..., principal_id: _Optional[int] = ..., stop_price: _Optional[int] = ..., waiting: bool = ..., display_quantity: _Optional[int] = ..., trail: _Optional[int] = ..., stop_limit_price: _Optional[int] = ..., stop_worst_price: _Optional[int] = ..., client_order_key: _Optional[str] = ..., trail_rate: _Optional[int] = ..., activation_price: _Optional[int] = ..., session_id: _Optional[int] = ..., details_unavailable: bool = ..., protection_rate: _Optional[int] = ..., lease_id: _Optional[int] = ..., short_sale: bool = ..., quote: bool = ..., keep_on_disconnect: bool = ...) -> None: ...
 
 class PendingTransfer(_message.Message):
     __slots__ = ("transfer_id", "transfer", "sequence")

@@ -1,5 +1,6 @@
 from counterfoil.v1 import options_pb2 as _options_pb2
 from counterfoil.v1 import queries_pb2 as _queries_pb2
+from counterfoil.v1 import quotes_pb2 as _quotes_pb2
 from counterfoil.v1 import types_pb2 as _types_pb2
 from counterfoil.v1 import venue_pb2 as _venue_pb2
 from google.protobuf.internal import containers as _containers
@@ -230,6 +231,52 @@ class SessionTimer(_message.Message):
     cancel_at: int
     lease_id: int
     def __init__(self, session_id: _Optional[int] = ..., cancel_at: _Optional[int] = ..., lease_id: _Optional[int] = ...) -> None: ...
+
+class GetQuotesRequest(_message.Message):
+    __slots__ = ("account_id", "consistency")
+    ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    account_id: int
+    consistency: _types_pb2.Consistency
+    def __init__(self, account_id: _Optional[int] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ...) -> None: ...
+
+class GetQuotesResponse(_message.Message):
+    __slots__ = ("quotes", "protections", "blocked", "blocked_until", "position")
+    QUOTES_FIELD_NUMBER: _ClassVar[int]
+    PROTECTIONS_FIELD_NUMBER: _ClassVar[int]
+    BLOCKED_FIELD_NUMBER: _ClassVar[int]
+    BLOCKED_UNTIL_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    quotes: _containers.RepeatedCompositeFieldContainer[OpenQuote]
+    protections: _containers.RepeatedCompositeFieldContainer[QuoteProtection]
+    blocked: bool
+    blocked_until: int
+    position: _types_pb2.Position
+    def __init__(self, quotes: _Optional[_Iterable[_Union[OpenQuote, _Mapping]]] = ..., protections: _Optional[_Iterable[_Union[QuoteProtection, _Mapping]]] = ..., blocked: bool = ..., blocked_until: _Optional[int] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
+
+class OpenQuote(_message.Message):
+    __slots__ = ("market_id", "side", "price", "open", "order_id")
+    MARKET_ID_FIELD_NUMBER: _ClassVar[int]
+    SIDE_FIELD_NUMBER: _ClassVar[int]
+    PRICE_FIELD_NUMBER: _ClassVar[int]
+    OPEN_FIELD_NUMBER: _ClassVar[int]
+    ORDER_ID_FIELD_NUMBER: _ClassVar[int]
+    market_id: int
+    side: _types_pb2.Side
+    price: int
+    open: int
+    order_id: int
+    def __init__(self, market_id: _Optional[int] = ..., side: _Optional[_Union[_types_pb2.Side, str]] = ..., price: _Optional[int] = ..., open: _Optional[int] = ..., order_id: _Optional[int] = ...) -> None: ...
+
+class QuoteProtection(_message.Message):
+    __slots__ = ("limits", "traded", "net")
+    LIMITS_FIELD_NUMBER: _ClassVar[int]
+    TRADED_FIELD_NUMBER: _ClassVar[int]
+    NET_FIELD_NUMBER: _ClassVar[int]
+    limits: _quotes_pb2.SetQuoteProtection
+    traded: int
+    net: int
+    def __init__(self, limits: _Optional[_Union[_quotes_pb2.SetQuoteProtection, _Mapping]] = ..., traded: _Optional[int] = ..., net: _Optional[int] = ...) -> None: ...
 
 class GetOrderStatesRequest(_message.Message):
     __slots__ = ("order_ids", "through_sequence", "key_prefix")

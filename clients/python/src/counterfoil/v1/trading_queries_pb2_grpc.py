@@ -55,6 +55,11 @@ class TradingServiceStub(object):
                 request_serializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetCancelTimersRequest.SerializeToString,
                 response_deserializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetCancelTimersResponse.FromString,
                 )
+        self.GetQuotes = channel.unary_unary(
+                '/counterfoil.v1.TradingService/GetQuotes',
+                request_serializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetQuotesRequest.SerializeToString,
+                response_deserializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetQuotesResponse.FromString,
+                )
         self.GetOrderStates = channel.unary_unary(
                 '/counterfoil.v1.TradingService/GetOrderStates',
                 request_serializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetOrderStatesRequest.SerializeToString,
@@ -127,6 +132,13 @@ class TradingServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def GetQuotes(self, request, context):
+        """Returns an account's open quotes, and the state of their protection.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def GetOrderStates(self, request, context):
         """Returns orders as they were at a past event, so that a reader of the event stream need not store them.
         """
@@ -183,6 +195,11 @@ def add_TradingServiceServicer_to_server(servicer, server):
                     servicer.GetCancelTimers,
                     request_deserializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetCancelTimersRequest.FromString,
                     response_serializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetCancelTimersResponse.SerializeToString,
+            ),
+            'GetQuotes': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetQuotes,
+                    request_deserializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetQuotesRequest.FromString,
+                    response_serializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetQuotesResponse.SerializeToString,
             ),
             'GetOrderStates': grpc.unary_unary_rpc_method_handler(
                     servicer.GetOrderStates,
@@ -338,6 +355,23 @@ class TradingService(object):
         return grpc.experimental.unary_unary(request, target, '/counterfoil.v1.TradingService/GetCancelTimers',
             counterfoil_dot_v1_dot_trading__queries__pb2.GetCancelTimersRequest.SerializeToString,
             counterfoil_dot_v1_dot_trading__queries__pb2.GetCancelTimersResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def GetQuotes(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/counterfoil.v1.TradingService/GetQuotes',
+            counterfoil_dot_v1_dot_trading__queries__pb2.GetQuotesRequest.SerializeToString,
+            counterfoil_dot_v1_dot_trading__queries__pb2.GetQuotesResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

@@ -93,6 +93,7 @@ class CancelReason(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     CANCEL_REASON_POSITION_LIMIT: _ClassVar[CancelReason]
     CANCEL_REASON_GOODS_GONE: _ClassVar[CancelReason]
     CANCEL_REASON_PRINCIPAL_SUSPENDED: _ClassVar[CancelReason]
+    CANCEL_REASON_QUOTE_PROTECTION: _ClassVar[CancelReason]
 
 class Rejection(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
@@ -248,6 +249,9 @@ class Rejection(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     REJECTION_GOODS_RETURNED: _ClassVar[Rejection]
     REJECTION_SEARCH_LIMIT: _ClassVar[Rejection]
     REJECTION_DEMAND_REFILLED: _ClassVar[Rejection]
+    REJECTION_QUOTING_BLOCKED: _ClassVar[Rejection]
+    REJECTION_DEADLINE_PASSED: _ClassVar[Rejection]
+    REJECTION_NOTIONAL_BELOW_MIN: _ClassVar[Rejection]
 ASSET_KIND_UNSPECIFIED: AssetKind
 ASSET_KIND_CURRENCY: AssetKind
 ASSET_KIND_SECURITY: AssetKind
@@ -309,6 +313,7 @@ CANCEL_REASON_MARKET_DELISTED: CancelReason
 CANCEL_REASON_POSITION_LIMIT: CancelReason
 CANCEL_REASON_GOODS_GONE: CancelReason
 CANCEL_REASON_PRINCIPAL_SUSPENDED: CancelReason
+CANCEL_REASON_QUOTE_PROTECTION: CancelReason
 REJECTION_UNSPECIFIED: Rejection
 REJECTION_ID_REUSED: Rejection
 REJECTION_LINKED_CHAIN_FAILED: Rejection
@@ -461,6 +466,9 @@ REJECTION_PREFIX_NOT_FUNDED: Rejection
 REJECTION_GOODS_RETURNED: Rejection
 REJECTION_SEARCH_LIMIT: Rejection
 REJECTION_DEMAND_REFILLED: Rejection
+REJECTION_QUOTING_BLOCKED: Rejection
+REJECTION_DEADLINE_PASSED: Rejection
+REJECTION_NOTIONAL_BELOW_MIN: Rejection
 
 class Position(_message.Message):
     __slots__ = ("term", "index", "sequence")

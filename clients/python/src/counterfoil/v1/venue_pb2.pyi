@@ -57,7 +57,7 @@ class UnitFees(_message.Message):
     def __init__(self, maker_per_unit: _Optional[int] = ..., taker_per_unit: _Optional[int] = ..., minimum: _Optional[int] = ..., maximum: _Optional[int] = ...) -> None: ...
 
 class AmendMarket(_message.Message):
-    __slots__ = ("market_id", "tick", "lot", "quantity_max", "notional_max", "maker_fee", "taker_fee", "unit_fees")
+    __slots__ = ("market_id", "tick", "lot", "quantity_max", "notional_max", "maker_fee", "taker_fee", "unit_fees", "notional_min")
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     TICK_FIELD_NUMBER: _ClassVar[int]
     LOT_FIELD_NUMBER: _ClassVar[int]
@@ -66,6 +66,7 @@ class AmendMarket(_message.Message):
     MAKER_FEE_FIELD_NUMBER: _ClassVar[int]
     TAKER_FEE_FIELD_NUMBER: _ClassVar[int]
     UNIT_FEES_FIELD_NUMBER: _ClassVar[int]
+    NOTIONAL_MIN_FIELD_NUMBER: _ClassVar[int]
     market_id: int
     tick: int
     lot: int
@@ -74,7 +75,8 @@ class AmendMarket(_message.Message):
     maker_fee: int
     taker_fee: int
     unit_fees: UnitFees
-    def __init__(self, market_id: _Optional[int] = ..., tick: _Optional[int] = ..., lot: _Optional[int] = ..., quantity_max: _Optional[int] = ..., notional_max: _Optional[int] = ..., maker_fee: _Optional[int] = ..., taker_fee: _Optional[int] = ..., unit_fees: _Optional[_Union[UnitFees, _Mapping]] = ...) -> None: ...
+    notional_min: int
+    def __init__(self, market_id: _Optional[int] = ..., tick: _Optional[int] = ..., lot: _Optional[int] = ..., quantity_max: _Optional[int] = ..., notional_max: _Optional[int] = ..., maker_fee: _Optional[int] = ..., taker_fee: _Optional[int] = ..., unit_fees: _Optional[_Union[UnitFees, _Mapping]] = ..., notional_min: _Optional[int] = ...) -> None: ...
 
 class DelistMarket(_message.Message):
     __slots__ = ("market_id",)

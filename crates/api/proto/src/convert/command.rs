@@ -131,6 +131,8 @@ bodies! {
     AssignFeeTier,
     AssignSelfTradeGroup,
     UpdateGatewaySession,
+    MassQuote,
+    SetQuoteProtection,
     SuspendMarket,
     SetReferencePrice,
     SetAuctionRules,

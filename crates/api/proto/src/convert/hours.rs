@@ -34,6 +34,16 @@ two_way! {
     EarlyClose { date: day, close_minute: close = minute };
 }
 
+/// Returns the time at which a market's trading date starts, given the time at which that date starts in UTC.
+///
+/// # Errors
+/// Returns [`Invalid`] if the calendar is invalid, or its time zone is unknown.
+pub fn trading_date_start(wire: &pb::TradingCalendar, utc_start: u64) -> Result<u64, Invalid> {
+    let calendar = TradingCalendar::from_wire(wire, "calendar")?;
+    let calendar = TradingCalendar { offsets: offsets(&wire.zone, "calendar.zone")?, ..calendar };
+    Ok(calendar.start_of(Day::of(Timestamp(utc_start))).0)
+}
+
 fn phase_changes(wire: &[pb::PhaseChange], field: &str) -> Validated<Vec<PhaseChange>> {
     check_length(wire.len(), field, SetMarketSchedule::CHANGES_MAX)?;
     let is_sorted = wire.is_sorted_by(|one, next| one.time < next.time);

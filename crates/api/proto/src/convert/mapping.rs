@@ -160,4 +160,19 @@ macro_rules! first {
     ($($default:tt)*) => { $($default)* };
 }
 
-pub(super) use {first, one_way, oneof, two_way};
+/// Reads a field of level 5 of an older request. Without the feature `api-5`, the field does not exist and has its default.
+#[cfg(feature = "api-5")]
+macro_rules! since_5 {
+    ($field:expr, $default:expr) => {
+        $field
+    };
+}
+
+#[cfg(not(feature = "api-5"))]
+macro_rules! since_5 {
+    ($field:expr, $default:expr) => {
+        $default
+    };
+}
+
+pub(super) use {first, one_way, oneof, since_5, two_way};

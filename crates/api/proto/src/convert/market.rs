@@ -20,6 +20,8 @@ two_way! {
         price_decimals = at_most(CreateAsset::SCALE_MAX),
     };
     AmendMarket { market_id: market, tick, lot, quantity_max, notional_max, maker_fee, taker_fee, unit_fees }
+    incoming { notional_min: if_set(&since_5!(wire.notional_min, None), "notional_min", or_zero)? }
+    outgoing { #[cfg(feature = "api-5")] notional_min: it.notional_min.to_wire() }
     check amends_something;
 
     SetMarketPhase { market_id: market, phase };

@@ -23,6 +23,7 @@ mod master_data;
 mod orders;
 pub mod planning;
 mod prelude;
+mod quotes;
 pub mod request;
 pub mod result;
 mod supply;
@@ -32,6 +33,7 @@ pub mod trades;
 mod work_orders;
 
 pub use fields::{list, list_with, unsigned};
+pub use hours::trading_date_start;
 pub use mapping::{FromWire, ToWire};
 pub use market::unless_default;
 pub use orders::order_with_terms;

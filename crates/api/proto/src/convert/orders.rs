@@ -23,7 +23,11 @@ two_way! {
         quantity,
     }
     incoming { pricing: pricing(wire)? }
-    outgoing { pricing: it.pricing.to_wire() }
+    outgoing {
+        pricing: it.pricing.to_wire(),
+        #[cfg(feature = "api-5")] deadline: 0,
+        #[cfg(feature = "api-5")] keep_on_disconnect: false,
+    }
     // These are the order's terms (see `order_body`) and its lifetime (see `lifetime.rs`).
     unmapped {
         stop_price, display_quantity, trail, stop_limit_price, stop_worst_price, trail_rate, activation_price,
@@ -88,11 +92,12 @@ one_way! {
     SessionTimerSet { account_id: account, session_id: session, cancel_at: at, lease_id: lease };
 }
 
-/// Builds a message that has the fields of an order's terms, given its other fields.
+/// Builds a message that has the fields of an order's terms, given its other fields and its terms of level 5.
 macro_rules! with_terms {
     ($terms:expr, $message:ident { $($other_fields:tt)* }) => {{
         let OrderTerms {
-            stop, display, trail, stop_leg, trail_rate, activation, session, protection, is_short_sale, lease
+            stop, display, trail, stop_leg, trail_rate, activation, session, protection, is_short_sale, lease,
+            deadline: _, is_kept_on_disconnect: _,
         } = $terms;
         pb::$message {
             stop_price: stop.to_wire(),
@@ -114,13 +119,21 @@ macro_rules! with_terms {
 /// Sets the fields of an order that its terms determine.
 #[must_use]
 pub fn order_with_terms(order: pb::Order, terms: &OrderTerms) -> pb::Order {
-    with_terms!(*terms, Order { ..order })
+    with_terms!(*terms, Order { keep_on_disconnect: terms.is_kept_on_disconnect, ..order })
 }
 
 impl ToWire<pb::NewOrder> for EnterOrder {
     fn to_wire(&self) -> pb::NewOrder {
         let (terms, order): (_, pb::NewOrder) = (OrderTerms::of(&self.terms), self.order.to_wire());
-        with_terms!(terms, NewOrder { pricing: order.pricing.filter(|_| terms.protection.is_none()), ..order })
+        let order = pb::NewOrder {
+            pricing: order.pricing.filter(|_| terms.protection.is_none()),
+            #[cfg(feature = "api-5")]
+            deadline: terms.deadline.to_wire(),
+            #[cfg(feature = "api-5")]
+            keep_on_disconnect: terms.is_kept_on_disconnect,
+            ..order
+        };
+        with_terms!(terms, NewOrder { ..order })
     }
 }
 
@@ -129,7 +142,13 @@ impl ToWire<pb::OrderTermsSet> for OrderTermsSet {
         let terms = OrderTerms::of(&self.terms);
         with_terms!(
             terms,
-            OrderTermsSet { order_id: self.order.0, account_id: self.account.0, market_id: self.market.0 }
+            OrderTermsSet {
+                order_id: self.order.0,
+                account_id: self.account.0,
+                market_id: self.market.0,
+                deadline: terms.deadline.to_wire(),
+                keep_on_disconnect: terms.is_kept_on_disconnect
+            }
         )
     }
 }
@@ -174,6 +193,10 @@ const fn first_term(wire: &pb::NewOrder) -> Option<&'static str> {
         pb::NewOrder { protection_rate: Some(_), .. } => Some("protection_rate"),
         pb::NewOrder { short_sale: true, .. } => Some("short_sale"),
         pb::NewOrder { lease_id: 1.., .. } => Some("lease_id"),
+        #[cfg(feature = "api-5")]
+        pb::NewOrder { deadline: 1.., .. } => Some("deadline"),
+        #[cfg(feature = "api-5")]
+        pb::NewOrder { keep_on_disconnect: true, .. } => Some("keep_on_disconnect"),
         _ => None,
     }
 }
@@ -186,6 +209,11 @@ fn check_terms(wire: &pb::NewOrder, order: &NewOrder) -> Validated<()> {
     let has_budget = matches!(order.pricing, Pricing::MarketForBudget(_));
     let has_absolute_stop = wire.stop_price != 0 || wire.trail != 0;
     let is_trailing = wire.trail != 0 || wire.trail_rate != 0;
+    if since_5!(wire.keep_on_disconnect, false) {
+        let is_multi_day = matches!(order.time_in_force, TimeInForce::GoodTillCancel | TimeInForce::GoodTillDate);
+        forbid(!is_multi_day, "keep_on_disconnect", "is allowed only for good-till-cancel and good-till-date orders")?;
+        forbid(wire.lease_id != 0, "keep_on_disconnect", "cannot be combined with lease_id")?;
+    }
     forbid(wire.short_sale && order.side == Side::Buy, "short_sale", "is allowed only for sell orders")?;
     forbid(has_stop(wire) && wire.post_only, "post_only", "is not allowed for stop orders")?;
     forbid(has_stop(wire) && has_budget, "quote_budget", "is not allowed for stop orders; use worst_price instead")?;
@@ -211,6 +239,8 @@ fn terms(wire: &pb::NewOrder, order: &NewOrder) -> Validated<Vec<OrderTerm>> {
             .transpose()?
             .map(OrderTerm::Protection),
         wire.short_sale.then_some(OrderTerm::ShortSale(true)),
+        Option::from_wire(&since_5!(wire.deadline, 0_u64), "deadline")?.map(OrderTerm::Deadline),
+        since_5!(wire.keep_on_disconnect, false).then_some(OrderTerm::KeptOnDisconnect(true)),
         Option::from_wire(&wire.lease_id, "lease_id")?.map(OrderTerm::Lease),
     ];
     Ok(terms.into_iter().flatten().collect())

@@ -44,6 +44,7 @@ pub fn result(given: &[u8], summary: &Summary, duplicate: bool) -> pb::CommandRe
         quarantined: summary.quarantined.to_wire(),
         past_dates: summary.past_dates.iter().map(ToWire::<String>::to_wire).collect(),
         figures: figures(&summary.figures),
+        quotes: summary.quotes.to_wire(),
     }
 }
 
@@ -150,7 +151,7 @@ impl<M: WithResults> ResultWriter<M> {
 
     /// Appends the result of the command with this binary id or text key.
     pub fn result(&mut self, given: &[u8], summary: &Summary, duplicate: bool) {
-        if !summary.figures.is_empty() || !summary.past_dates.is_empty() {
+        if !summary.figures.is_empty() || !summary.past_dates.is_empty() || !summary.quotes.is_empty() {
             return self.message(&result(given, summary, duplicate));
         }
         let parts = summary.balances.len() + summary.lacking.len() + summary.leg_amounts.len();
@@ -303,6 +304,7 @@ mod tests {
             rejection: Rejection::from_number(next() as u8),
             figures: Box::default(),
             past_dates: Box::default(),
+            quotes: Box::default(),
             order: None,
             cancelled_count: (next() % 2 == 0).then(|| next() as u32),
             work_order: None,

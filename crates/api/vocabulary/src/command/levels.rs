@@ -32,7 +32,11 @@ impl CreateMarket {
 impl AmendMarket {
     #[inline]
     pub(super) const fn since(&self) -> u32 {
-        if self.unit_fees.is_some() { 4 } else { 3 }
+        match self {
+            Self { notional_min: Some(_), .. } => 5,
+            Self { unit_fees: Some(_), .. } => 4,
+            _ => 3,
+        }
     }
 }
 
@@ -128,6 +132,8 @@ impl EnterOrder {
     pub(super) fn since(&self) -> u32 {
         // The terms are sorted by tag, so the last one is the newest kind.
         let terms = match self.terms.as_slice() {
+            [.., OrderTerm::Deadline(_) | OrderTerm::KeptOnDisconnect(_)]
+            | [.., OrderTerm::Deadline(_) | OrderTerm::KeptOnDisconnect(_), OrderTerm::Lease(_)] => 5,
             [.., OrderTerm::Lease(_)] => LEASES_SINCE,
             [.., OrderTerm::Protection(_) | OrderTerm::ShortSale(_)] => 4,
             [.., OrderTerm::TrailRate(_) | OrderTerm::Activation(_) | OrderTerm::Session(_)] => 3,

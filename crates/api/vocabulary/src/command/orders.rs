@@ -104,6 +104,10 @@ tagged! {
         /// Marks a sale of borrowed units (FIX side 5). Always `true`. It does not affect execution, so only the journal
         /// has it.
         9 => ShortSale(bool),
+        /// The last time at which the ledger may accept the order. Only the journal has it.
+        10 => Deadline(Timestamp),
+        /// Exempts the order from session timers and leases. Always `true`.
+        11 => KeptOnDisconnect(bool),
         /// The lease that the order belongs to. A node appends this term, so it has the highest tag.
         100 => Lease(LeaseId),
     }
@@ -130,6 +134,10 @@ pub struct OrderTerms {
     pub protection: Option<u32>,
     /// See [`OrderTerm::ShortSale`].
     pub is_short_sale: bool,
+    /// See [`OrderTerm::Deadline`].
+    pub deadline: Option<Timestamp>,
+    /// See [`OrderTerm::KeptOnDisconnect`].
+    pub is_kept_on_disconnect: bool,
     /// See [`OrderTerm::Lease`].
     pub lease: Option<LeaseId>,
 }
@@ -151,6 +159,8 @@ impl OrderTerms {
                 OrderTerm::Session(session) => terms.session = Some(session),
                 OrderTerm::Protection(rate) => terms.protection = Some(rate),
                 OrderTerm::ShortSale(is_short_sale) => terms.is_short_sale = is_short_sale,
+                OrderTerm::Deadline(deadline) => terms.deadline = Some(deadline),
+                OrderTerm::KeptOnDisconnect(is_kept) => terms.is_kept_on_disconnect = is_kept,
                 OrderTerm::Lease(lease) => terms.lease = Some(lease),
             }
         }

@@ -235,6 +235,10 @@ commands! {
     118 => AssignSelfTradeGroup(Box<AssignSelfTradeGroup>), 4, ADMIN;
     /// Claims, saves, releases or forgets a gateway's session.
     119 => UpdateGatewaySession(Box<UpdateGatewaySession>), 4, ADMIN;
+    /// Replaces an account's quotes in several markets.
+    120 => MassQuote(Box<MassQuote>), 5, trading(it.account);
+    /// Sets or removes the protection of an account's quotes for one asset.
+    121 => SetQuoteProtection(Box<SetQuoteProtection>), 5, trading(it.account);
 }
 
 // A proposal holds hundreds of bodies, each as large as the largest variant.

@@ -65,6 +65,8 @@ record! {
     optional {
         /// The new fees per unit.
         1 => pub unit_fees: Option<UnitFees>,
+        /// The new minimum notional of an order. Zero means none.
+        2 => pub notional_min: Option<Amount>,
     }
 }
 

@@ -27,6 +27,8 @@ enum Required {
     Capture,
     /// The administrator role, unless the command is for a session of the caller. See `tokens.rs`.
     TokenOwner,
+    /// The trader role over each market in which a mass quote sets a bid or an ask.
+    QuotedMarkets,
     /// Any role over anything.
     AnyRole,
 }
@@ -64,6 +66,11 @@ impl<P: AccessHooks> LedgerOf<P> {
                 let is_allowed =
                     caller.is_some_and(|it| it.may(right, self) || self.access.is_for_own_session(it, body));
                 (!is_allowed).then_some(right)
+            }
+            Required::QuotedMarkets => {
+                let Body::MassQuote(quotes) = body else { unreachable!("{body:?} quotes no markets") };
+                let mut rights = quotes.quoted_markets().map(|id| Right { role: Role::Trader, over: Over::Market(id) });
+                rights.find(|right| !caller.is_some_and(|it| it.may(*right, self)))
             }
             Required::AnyRole => {
                 let is_allowed = caller.is_some_and(PrincipalEntry::has_any_role);
@@ -166,6 +173,8 @@ impl<P: AccessHooks> LedgerOf<P> {
             Body::BuyPurchase(BuyPurchase { purchase, order: NewOrder { account, market, .. } }) => {
                 [trader(*account), trades(*market), self.purchase_planner(*purchase)]
             }
+            Body::MassQuote(it) => [trader(it.account), Some(Required::QuotedMarkets), None],
+            Body::SetQuoteProtection(it) => one(trader(it.account)),
             // An existing order can be replaced or cancelled even if the permission for its market was revoked.
             Body::CancelOrder(it) => one(trader(it.account)),
             Body::MassCancel(it) => one(trader(it.account)),

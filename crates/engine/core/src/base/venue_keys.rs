@@ -2,7 +2,7 @@
 
 use super::piece_key::BalanceKey;
 use crate::codec::{record, tagged};
-use crate::types::{AccountId, AssetId, Code, LeaseId, MarketId, OrderId, Sequence, SessionId};
+use crate::types::{AccountId, AssetId, Code, LeaseId, MarketId, OrderId, Sequence, SessionId, Side};
 
 tagged! {
     /// The key of a stored part of a `MarketControl`.
@@ -55,6 +55,16 @@ tagged! {
         17 => Lease(LeaseKey),
         /// The lease under which an open order was entered.
         18 => LeaseOf(OrderId),
+        /// The open order that is an account's quote.
+        19 => Quote(QuoteKey),
+        /// The protection of an account's quotes for one asset.
+        20 => QuoteProtection(BalanceKey),
+        /// The block of an account's quotes.
+        21 => QuoteBlock(AccountId),
+        /// Marks an open order that session timers and leases do not cancel.
+        22 => KeptOnDisconnect(OrderId),
+        /// The minimum notional of a market's orders.
+        23 => NotionalMin(MarketId),
     }
 }
 
@@ -110,6 +120,19 @@ record! {
         pub account: AccountId,
         /// The lease.
         pub lease: LeaseId,
+    }
+}
+
+record! {
+    /// One side of an account's quote in a market.
+    #[derive(Copy, PartialOrd, Ord)]
+    pub struct QuoteKey {
+        /// The account.
+        pub account: AccountId,
+        /// The market.
+        pub market: MarketId,
+        /// The side.
+        pub side: Side,
     }
 }
 

@@ -20,11 +20,14 @@ impl Ledger {
     }
 
     /// Processes the deadlines that are due at the time of a [started](Self::begin) proposal, each in its own record.
-    /// Unfinished bulk cancellations and auctions, and reached stop orders, come first. Processes at most a few
-    /// thousand per call, and returns whether more may be due.
+    /// Stale leases end before anything can trade. Unfinished bulk cancellations and auctions, and reached stop orders,
+    /// come next. Processes at most a few thousand per call, and returns whether more may be due.
     pub fn end_due(&mut self, application: &Application, effects: &mut Effects) -> bool {
         self.venue.update_position_view();
         let cx = &mut Context::new(application, effects);
+        if self.end_stale_leases(DEADLINES_PER_STEP, cx) {
+            return true;
+        }
         for _ in 0..DEADLINES_PER_STEP {
             // Return after each record of a bulk cancellation or an uncrossing. Such a record can be large, so the
             // caller needs the chance to drain `effects`.

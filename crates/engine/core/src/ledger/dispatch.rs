@@ -103,6 +103,8 @@ impl Ledger {
             Body::CancelMarketOrders(it) => self.cancel_market_orders(it, cx),
             Body::AssignSelfTradeGroup(it) => self.assign_self_trade_group(it, cx),
             Body::UpdateGatewaySession(it) => self.update_gateway_session(it, cx),
+            Body::MassQuote(it) => self.mass_quote(id, it, cx),
+            Body::SetQuoteProtection(it) => self.set_quote_protection(it, cx),
         }
     }
 }

@@ -130,6 +130,10 @@ impl<P: VenueHooks> LedgerOf<P> {
         self.store_original_rates(slot);
         self.venue.markets[slot].unit_fees = unit_fees;
         self.store_term(TermsKey::UnitFees(old.id), Some(unit_fees).filter(|fees| *fees != UnitFees::default()));
+        if let Some(minimum) = amend.notional_min {
+            self.venue.markets[slot].notional_min = minimum;
+            self.store_term(TermsKey::NotionalMin(old.id), Some(minimum).filter(|minimum| minimum.0 > 0));
+        }
         self.emit(EventBody::MarketAmended(Box::new(amend.clone())), cx);
         if (steps.tick, steps.lot) != (old.tick, old.lot) {
             self.venue.markets[slot].listing = Listing::Cancelling(BulkCancellation { steps, all_orders: false });

@@ -11,6 +11,7 @@ use super::control::{Collar, Uncrossing};
 use super::hooks::VenueHooks;
 use super::markets::MarketEntry;
 use super::matching::MATCHES_MAX;
+use super::quote_protection::QuoteFill;
 use super::records::Order;
 use crate::base::{Context, LedgerOf};
 use crate::event::{AuctionEnded, EventBody};
@@ -231,8 +232,7 @@ impl<P: VenueHooks> LedgerOf<P> {
         if buyer_takes { [sell, buy] } else { [buy, sell] }
     }
 
-    /// Trades two resting orders. Returns the number of inventory lots moved, plus one if the trade was a purchase
-    /// receipt, as [`Self::trade`] does.
+    /// Trades two resting orders. Returns the additional work that counts towards the match limit.
     fn cross(&mut self, market: Slot, sides @ [_, sell]: [Slot; 2], price: Price, cx: &mut Context<'_>) -> u32 {
         let entry = &self.venue.markets[market];
         let [buyer, seller] = sides.map(|slot| &self.venue.orders.entries[slot]);
@@ -249,13 +249,17 @@ impl<P: VenueHooks> LedgerOf<P> {
         self.touch(Table::Order, taker_slot);
         let mut taker = self.venue.orders.entries[taker_slot];
         self.venue.markets[market].book.side_mut(taker.order.side).reduce(taker.level, quantity);
-        let others = self.trade(market, &mut taker, maker_slot, quantity, price, cx);
+        let of_quotes = [&self.venue.orders.entries[maker_slot], &taker].map(|it| QuoteFill::of(it, price, quantity));
+        let mut others = self.trade(market, &mut taker, maker_slot, quantity, price, cx);
         self.drop_reference_price(market);
         self.venue.orders.entries[taker_slot].order = taker.order;
         if taker.order.open == Quantity(0) {
             self.delist(market, taker_slot);
         } else if taker.order.shown() == Quantity(0) {
             self.show_next(market, taker_slot, cx);
+        }
+        for fill in of_quotes.into_iter().flatten() {
+            others += self.protect_resting(market, fill, cx);
         }
         others
     }

@@ -125,7 +125,7 @@ impl<P: VenueHooks> LedgerOf<P> {
         self.cancel_each(&selected, reason, cx)
     }
 
-    fn cancel_each(&mut self, selected: &[Slot], reason: CancelReason, cx: &mut Context<'_>) -> u32 {
+    pub(super) fn cancel_each(&mut self, selected: &[Slot], reason: CancelReason, cx: &mut Context<'_>) -> u32 {
         for &slot in selected {
             self.cancel_resting(slot, reason, cx);
         }
@@ -238,6 +238,7 @@ impl<P: VenueHooks> LedgerOf<P> {
         }
         if entry.order.fee_class != 0
             || !self.venue.terms.sessions.orders.is_empty()
+            || !self.venue.terms.sessions.kept.is_empty()
             || !self.venue.terms.leases.orders.is_empty()
         {
             self.count_in_fee_class(&entry.order, -1);
@@ -245,6 +246,9 @@ impl<P: VenueHooks> LedgerOf<P> {
         }
         if !self.venue.terms.protections.is_empty() {
             self.drop_protection(entry.order.id);
+        }
+        if entry.is_quote {
+            self.forget_quote(&entry.order);
         }
         entry
     }

@@ -1,9 +1,9 @@
 //! Order entry. All checks run before anything changes.
 //!
-//! The checks run in this order, and the first failure is the rejection reason: lease, account, market (unknown,
-//! delisted, suspended, halted or closed), closing time, number of fee classes, whether the phase accepts the order,
-//! quantity, price, size, expiry, whether the account may hold the received asset, number of open orders, post-only,
-//! overflow of totals, buying power or stock, trading limits, stop terms, display quantity, fill-or-kill.
+//! The checks run in this order, and the first failure is the rejection reason: deadline, lease, account, market
+//! (unknown, delisted, suspended, halted or closed), closing time, number of fee classes, whether the phase accepts the
+//! order, quantity, price, size, expiry, whether the account may hold the received asset, number of open orders,
+//! post-only, overflow of totals, buying power or stock, trading limits, stop terms, display quantity, fill-or-kill.
 
 use super::hooks::VenueHooks;
 use super::iceberg::check_display;
@@ -12,17 +12,26 @@ use super::orders::OrderEntry;
 use super::records::{Order, Stop};
 use super::reservation::reservation;
 use crate::base::{Context, LedgerOf};
-use crate::command::{EnterOrder, NewOrder, OrderTerms, Pricing};
+use crate::command::{EnterOrder, NewOrder, OrderTerm, OrderTerms, Pricing};
 use crate::event::{EventBody, OrderAccepted, OrderTermsSet};
 use crate::figures::Figure;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::{NO_SLOT, Slot};
-use crate::types::{Amount, CommandId, OrderId, Price, Quantity, Side, TimeInForce};
+use crate::types::{
+    AccountId, Amount, CommandId, LeaseId, OrderId, Price, Quantity, SessionId, Side, TimeInForce, Timestamp,
+};
 
 /// The maximum number of open orders per account. A mass cancel ends them all in one record, which must stay small
 /// enough to store and send.
 pub const OPEN_ORDERS_MAX: u32 = 1 << 16;
+
+/// The session and the lease of an order.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) struct Tags {
+    pub session: Option<SessionId>,
+    pub lease: Option<LeaseId>,
+}
 
 impl<P: VenueHooks> LedgerOf<P> {
     /// Enters an order. If `purchase` is set, all of the order's trades are receipts against that planned purchase.
@@ -54,6 +63,7 @@ impl<P: VenueHooks> LedgerOf<P> {
         cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let terms = OrderTerms::of(&enter.terms);
+        self.check_deadline(terms.deadline)?;
         if let Some(lease) = terms.lease {
             self.venue.check_lease(enter.order.account, lease)?;
         }
@@ -82,13 +92,48 @@ impl<P: VenueHooks> LedgerOf<P> {
         } else {
             self.match_new(market, &mut taker, cx);
         }
-        if let Some(session) = terms.session {
-            self.join_session(order, session);
-        }
-        if let Some(lease) = terms.lease {
-            self.join_lease(account, order, lease);
+        self.tag_order(account, order, Tags { session: terms.session, lease: terms.lease });
+        if terms.is_kept_on_disconnect {
+            self.keep_on_disconnect(order);
         }
         Ok(())
+    }
+
+    pub(super) fn check_deadline(&self, deadline: Option<Timestamp>) -> Result<(), Rejection> {
+        if deadline.is_some_and(|deadline| deadline < self.time()) { Err(Rejection::DeadlinePassed) } else { Ok(()) }
+    }
+
+    /// Enters a limit order as a quote. The caller must index it if it rests.
+    pub(super) fn enter_quote(
+        &mut self,
+        id: CommandId,
+        new: &NewOrder,
+        tags: Tags,
+        cx: &mut Context<'_>,
+    ) -> Result<OrderId, Rejection> {
+        let (market, mut taker) = self.admit(id, new, &OrderTerms::default(), cx)?;
+        taker.is_quote = true;
+        self.accept(id, new, &mut taker, cx);
+        let order = taker.order.id;
+        let terms = [tags.session.map(OrderTerm::Session), tags.lease.map(OrderTerm::Lease)];
+        let terms: Vec<OrderTerm> = terms.into_iter().flatten().collect();
+        if !terms.is_empty() {
+            let set = OrderTermsSet { order, account: new.account, market: new.market, terms };
+            self.emit(EventBody::OrderTermsSet(Box::new(set)), cx);
+        }
+        self.match_new(market, &mut taker, cx);
+        self.tag_order(new.account, order, tags);
+        Ok(order)
+    }
+
+    #[inline]
+    fn tag_order(&mut self, account: AccountId, order: OrderId, tags: Tags) {
+        if let Some(session) = tags.session {
+            self.join_session(order, session);
+        }
+        if let Some(lease) = tags.lease {
+            self.join_lease(account, order, lease);
+        }
     }
 
     /// Returns the terms of an open order that are still in force. A triggered order has no stop terms, and an
@@ -101,6 +146,7 @@ impl<P: VenueHooks> LedgerOf<P> {
             session: self.venue.terms.sessions.orders.get(id),
             lease: self.venue.terms.leases.orders.get(id),
             protection: self.venue.terms.protections.get(&id).copied(),
+            is_kept_on_disconnect: self.venue.terms.sessions.kept.contains(&id),
             ..self.venue.stop_of(id).map(Stop::terms).unwrap_or_default()
         }
     }
@@ -260,7 +306,37 @@ pub(super) fn check_terms(
         ];
         return Err(cx.explain(Rejection::NotionalAboveMax, figures));
     }
+    if entry.notional_min > Amount(0) {
+        check_minimum(entry, order, stop_value, before, cx)?;
+    }
     Ok(())
+}
+
+/// Rejects an order below the market's minimum notional. A replace that only reduces an order is always allowed.
+fn check_minimum(
+    entry: &MarketEntry,
+    order: &Order,
+    stop_value: Price,
+    before: Option<&Order>,
+    cx: &Context<'_>,
+) -> Result<(), Rejection> {
+    let notional = match order.pricing {
+        Pricing::Limit(limit) | Pricing::MarketToPrice(limit) => {
+            entry.notional(entry.expected_price(order, limit, stop_value), order.quantity).unwrap_or(i64::MAX)
+        }
+        Pricing::MarketForBudget(budget) => budget.0,
+    };
+    let is_reduction =
+        before.is_some_and(|before| order.pricing == before.pricing && order.quantity <= before.quantity);
+    if notional >= entry.notional_min.0 || is_reduction {
+        return Ok(());
+    }
+    let figures = [
+        Figure::Asset(entry.market.quote),
+        Figure::Requested(notional.into()),
+        Figure::Minimum(entry.notional_min.0.into()),
+    ];
+    Err(cx.explain(Rejection::NotionalBelowMin, figures))
 }
 
 /// Rejects a post-only order that would trade, and an order that could overflow a total. Returns the amount to reserve.

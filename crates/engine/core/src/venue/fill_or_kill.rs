@@ -61,8 +61,8 @@ impl<P: VenueHooks> LedgerOf<P> {
             return false;
         }
         let mut taker = *order;
-        // `match_steps` is an upper bound on what real matching counts towards the match limit: orders, inventory lots
-        // and purchase receipts. If the bound is within the limit, matching cannot stop before the order is filled.
+        // `match_steps` is an upper bound on what real matching counts towards the match limit. If the bound is within
+        // the limit, matching cannot stop before the order is filled.
         let tracked = [market.base, market.quote].into_iter().any(|asset| self.books.balances().tracks_lots(asset));
         let given = self.books.assets()[market.given(order.side)].id;
         let own = self.books.balances().entries.slot((order.account, given));
@@ -121,6 +121,10 @@ impl<P: VenueHooks> LedgerOf<P> {
             taker.fill(market, quantity, notional, fee);
             if taker.open == Quantity(0) {
                 return true;
+            }
+            // The quote's protection may cancel the account's other quotes, none of which is on this side of the book.
+            if entry.is_quote {
+                match_steps += self.venue.quotes_at_risk(maker.account);
             }
         }
         false

@@ -78,11 +78,13 @@ impl<P: VenueHooks> LedgerOf<P> {
         // reservation of zero: its earlier fills were rounded up, and that overpayment may cover the open quantity.
         let allows_zero_reservation = market.fractions && order.side == Side::Buy && order.filled > Quantity(0);
         ensure!(order.reserved > Amount(0) || allows_zero_reservation, Order, slot, "order has no reservation");
-        let by_ids = [
-            self.venue.orders.slot(order.id),
-            self.venue.orders.slot_by_client_id(order.account, order.client_order_id),
-        ];
-        ensure!(by_ids == [Some(slot); 2], Order, slot, "order {} is not indexed by its ids", order.id);
+        let is_named = if entry.is_quote {
+            self.venue.terms.quotes.contains(order, slot)
+        } else {
+            self.venue.orders.slot_by_client_id(order.account, order.client_order_id) == Some(slot)
+        };
+        let is_indexed = is_named && self.venue.orders.slot(order.id) == Some(slot);
+        ensure!(is_indexed, Order, slot, "order {} is not indexed by its ids", order.id);
         let balance = &self.books.balances().entries[entry.reservation_slot];
         let key = (balance.balance.account, balance.asset);
         ensure!(key == (order.account, market.given(order.side)), Order, slot, "reservation is in the wrong balance");

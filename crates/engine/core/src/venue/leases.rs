@@ -3,7 +3,7 @@
 //! A connection holds a lease and renews it. Its orders belong to the lease, and are cancelled when the lease ends. An
 //! order under a lease that has ended is rejected. No client can renew a lease while there is no leader, so a new leader
 //! gives each lease one timeout from the start of its term. A leader that has stalled without losing its term extends a
-//! lease once.
+//! lease once. After a long outage the prices of the orders are out of date, so such a *stale* lease ends instead.
 //!
 //! A client that chooses its lease's id resumes the lease on a new connection. Any other lease is *anonymous*: a node
 //! assigns its id, which is the same on each connection if the client sends a client id. Without either id, the ledger
@@ -31,6 +31,9 @@ const LEASES_MAX: usize = 1 << 10;
 
 /// The longest extension after a change of leader or a stall, in seconds. Any client reconnects within this time.
 const GRACE_SECONDS_MAX: u32 = 10;
+
+/// The time after its end from which a lease is stale, in nanoseconds. An election takes far less.
+const STALE_AFTER: u64 = 10_000_000_000;
 
 /// The time for which a node may still renew the lease of a client that has fallen silent, in nanoseconds.
 const SILENT_RENEWALS: u64 = 3_000_000_000;
@@ -185,12 +188,17 @@ impl<P: VenueHooks> LedgerOf<P> {
         }
     }
 
-    /// Records the lease of a new order, if the order is still open. The order shows that the lease's client is alive.
-    pub(super) fn join_lease(&mut self, account: AccountId, order: OrderId, id: LeaseId) {
+    /// Notes that a lease's client is alive, so no other lease supersedes it.
+    pub(super) fn confirm_lease(&mut self, account: AccountId, id: LeaseId) {
         let key = LeaseKey { account, lease: id };
         if let Some(&lease) = self.venue.terms.leases.by_key.get(&key).filter(|lease| lease.successor.is_some()) {
             self.store_lease(key, Some(Lease { successor: None, ..lease }));
         }
+    }
+
+    /// Records the lease of a new order, if the order is still open. The order shows that the lease's client is alive.
+    pub(super) fn join_lease(&mut self, account: AccountId, order: OrderId, id: LeaseId) {
+        self.confirm_lease(account, id);
         if self.order(order).is_some() {
             self.venue.terms.leases.orders.insert(account, id, order);
             self.store_term(TermsKey::LeaseOf(order), Some(id));
@@ -206,7 +214,7 @@ impl<P: VenueHooks> LedgerOf<P> {
             return;
         }
         let mut earlier = self.venue.terms.leases.by_key.clone();
-        earlier.retain(|_, lease| lease.term != cx.stamp.term && !lease.is_disabled);
+        earlier.retain(|_, lease| lease.term != cx.stamp.term && !lease.is_disabled && !self.is_stale(lease.ends_at));
         for (key, lease) in earlier {
             // A reconnection in this same entry must get the later end, or its lease could not inherit the orders.
             let ends_at = lease.ends_at.max(Timestamp(self.end_of_grace(&lease).0 - 1));
@@ -214,6 +222,29 @@ impl<P: VenueHooks> LedgerOf<P> {
             self.publish_lease(key, Lease { ends_at, term: cx.stamp.term, ..lease }, cx);
             P::finish_record(self, cx);
         }
+    }
+
+    fn is_stale(&self, ends_at: Timestamp) -> bool {
+        self.time().0.saturating_sub(ends_at.0) > STALE_AFTER
+            && self.has(Rule::LeasesExtendedAtElection)
+            && !injected_bugs::is_active(Bug::StaleLeaseExtended)
+    }
+
+    /// Ends up to `max` stale leases, each in its own record. Returns whether there were any.
+    #[inline]
+    pub(crate) fn end_stale_leases(&mut self, max: usize, cx: &mut Context<'_>) -> bool {
+        if !self.deadlines.first().is_some_and(|first| self.is_stale(first.at)) {
+            return false;
+        }
+        let mut stale: Vec<Deadline> = self.venue.lease_deadlines().filter(|it| self.is_stale(it.at)).collect();
+        stale.sort_unstable();
+        for deadline in stale.iter().take(max) {
+            let Due::Lease(account, id) = deadline.due else { unreachable!("{deadline:?} is not of a lease") };
+            self.begin_record(None, cx);
+            self.lease_due(account, id, cx);
+            P::finish_record(self, cx);
+        }
+        !stale.is_empty()
     }
 
     /// Returns the time by which a client that can reach the cluster from now on has renewed its lease.
@@ -228,7 +259,8 @@ impl<P: VenueHooks> LedgerOf<P> {
         if lease.is_disabled {
             return self.remove_lease(key, lease.session, cx);
         }
-        if lease.term != cx.stamp.term || (cx.follows_stall && !lease.is_extended) {
+        let is_excused = lease.term != cx.stamp.term || (cx.follows_stall && !lease.is_extended);
+        if is_excused && !self.is_stale(lease.ends_at) {
             let ends_at = self.end_of_grace(&lease);
             return self.publish_lease(key, Lease { ends_at, term: cx.stamp.term, is_extended: true, ..lease }, cx);
         }

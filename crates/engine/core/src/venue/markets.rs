@@ -21,7 +21,7 @@ use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{AccountId, AssetId, MarketId, OrderId, Phase, Price, Quantity, Sequence, Side};
+use crate::types::{AccountId, Amount, AssetId, MarketId, OrderId, Phase, Price, Quantity, Sequence, Side};
 
 record! {
     /// The price of a reported trade.
@@ -51,6 +51,8 @@ pub struct MarketEntry {
     pub price_decimals: u8,
     /// The fees per unit of new orders whose account has no tier.
     pub unit_fees: UnitFees,
+    /// The minimum notional of an order, or zero.
+    pub notional_min: Amount,
     /// The newest reported trades that stand, oldest first. They mark positions if the market has no reference price.
     pub(super) reported: Vec<ReportedPrice>,
     /// Whether price × quantity can be a fraction of a quote unit. See [`rounding`](super::rounding).
@@ -222,6 +224,12 @@ impl<P: VenueHooks> LedgerOf<P> {
         self.venue.markets.find(market).map(|entry| entry.unit_fees).unwrap_or_default()
     }
 
+    /// Returns the minimum notional of a market's orders, or zero if it has none.
+    #[must_use]
+    pub fn notional_min(&self, market: MarketId) -> Amount {
+        self.venue.markets.find(market).map(|entry| entry.notional_min).unwrap_or_default()
+    }
+
     /// Validates a market and adds it with an empty book.
     pub(super) fn add_market(&mut self, market: Market) -> Result<Slot, Rejection> {
         if self.venue.markets.slot(market.id).is_some() || self.market_by_symbol(market.symbol).is_some() {
@@ -254,6 +262,7 @@ impl<P: VenueHooks> LedgerOf<P> {
             base_unit,
             price_decimals: 0,
             unit_fees: UnitFees::default(),
+            notional_min: Amount(0),
             reported: Vec::new(),
             fractions,
             book,

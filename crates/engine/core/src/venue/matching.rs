@@ -4,6 +4,7 @@ use super::hooks::VenueHooks;
 use super::iceberg::displayed;
 use super::markets::MarketEntry;
 use super::orders::OrderEntry;
+use super::quote_protection::QuoteFill;
 use super::records::Order;
 use crate::base::{Context, LedgerOf};
 use crate::command::Pricing;
@@ -14,8 +15,8 @@ use crate::table::Slot;
 use crate::types::{CancelReason, Price, Quantity, SelfTradePrevention};
 
 /// The match limit of one incoming order: the resting orders that it matches, plus the inventory lots that its trades
-/// move and the purchase receipts that they record. All of its events form one record, which must stay small enough to
-/// store and send.
+/// move, the purchase receipts that they record and the quotes that their protection cancels. All of its events form one
+/// record, which must stay small enough to store and send.
 pub(super) const MATCHES_MAX: u32 = 1 << 16;
 
 impl<P: VenueHooks> LedgerOf<P> {
@@ -32,6 +33,7 @@ impl<P: VenueHooks> LedgerOf<P> {
             let resting = entry.book.side(taker.order.side.opposite());
             let Some((limit, slot)) = resting.first(|price| taker.order.accepts(price)) else { break };
             let Some(price) = self.price_within(&within_bands, &taker.order, limit) else {
+                self.venue.matches += u64::from(matches);
                 return self.handle_band_breach(market, taker, cx);
             };
             let maker = &self.venue.orders.entries[slot];
@@ -59,9 +61,17 @@ impl<P: VenueHooks> LedgerOf<P> {
                 self.cancel_resting(slot, reason, cx);
                 continue;
             }
+            let of_maker = QuoteFill::of(maker, price, quantity);
             matches += self.trade(market, taker, slot, quantity, price, cx);
             self.drop_reference_price(market);
+            if let Some(fill) = of_maker {
+                matches += self.protect_resting(market, fill, cx);
+            }
+            if let Some(fill) = QuoteFill::of(taker, price, quantity) {
+                matches += self.protect_incoming(market, taker, fill, cx);
+            }
         }
+        self.venue.matches += u64::from(matches);
         if taker.order.open > Quantity(0) && !taker.order.rests() {
             let is_spent =
                 matches!(taker.order.pricing, Pricing::MarketForBudget(all) if taker.order.budget_left(all) == 0);

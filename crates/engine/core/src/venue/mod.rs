@@ -44,6 +44,8 @@ mod prefetch;
 mod prices;
 mod protection;
 mod query;
+mod quote_protection;
+mod quotes;
 pub(crate) mod records;
 mod replace;
 mod reservation;
@@ -100,6 +102,7 @@ pub(crate) use persist::VenueRows;
 pub use position_changes::PositionChanges;
 pub use position_view::PositionView;
 pub use positions::AssetPosition;
+pub use quote_protection::{QuoteBlock, QuoteProtection};
 pub(crate) use undo::UndoneEvent;
 
 /// The state of the venue.
@@ -124,6 +127,9 @@ pub struct Venue {
     position_view: ViewState,
     position_changes: PositionChanges,
     capture: Capture,
+    /// The work that matching has counted towards match limits. Only its growth within a command is read, so it is not
+    /// stored.
+    matches: u64,
 }
 
 impl Venue {
@@ -144,6 +150,7 @@ impl Venue {
             position_view: ViewState::Present(Box::new(PositionView::new(seed))),
             position_changes: PositionChanges::default(),
             capture: Capture::default(),
+            matches: 0,
         }
     }
 

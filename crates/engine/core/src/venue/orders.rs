@@ -26,12 +26,14 @@ pub struct OrderEntry {
     pub reservation_slot: Slot,
     /// The order's price level while it rests in the book.
     pub level: Slot,
+    /// Whether the order is a quote. This is stored apart from the order (`quotes.rs`).
+    pub is_quote: bool,
 }
 
 impl OrderEntry {
     /// Creates an entry that is not in a book yet.
     pub fn new(order: Order, owner: Slot, reservation_slot: Slot) -> Self {
-        Self { order, owner, reservation_slot, level: NO_SLOT }
+        Self { order, owner, reservation_slot, level: NO_SLOT, is_quote: false }
     }
 
     /// Returns the order's expiry deadline, if any.
@@ -87,11 +89,13 @@ pub struct Orders {
     /// The stop conditions of the orders that have one.
     pub stops: BTreeMap<Slot, Stop>,
     by_id: Index,
+    /// The orders other than quotes.
     by_client_id: Index,
 }
 
 impl Orders {
-    /// Creates the table with these orders in these distinct slots. The orders are not in any list or book yet.
+    /// Creates the table with these orders in these distinct slots. The orders are not in any list or book yet, and
+    /// await [`Self::index_client_ids`].
     pub fn with_rows(rows: impl Iterator<Item = (Slot, OrderEntry)>, seed: HashSeed) -> Self {
         let (by_id, by_client_id) = (Index::new(seed), Index::new(seed));
         let entries = OrderTable::new(Slab::with_rows(rows));
@@ -107,9 +111,22 @@ impl Orders {
         };
         for (slot, entry) in orders.entries.iter() {
             orders.by_id.insert(entry.order.id, slot);
-            orders.by_client_id.insert((entry.order.account, entry.order.client_order_id), slot);
         }
         orders
+    }
+
+    /// Indexes the restored orders by client order id, once the quotes among them are known.
+    ///
+    /// # Errors
+    /// Returns the slot of an order whose client order id is a duplicate.
+    pub fn index_client_ids(&mut self) -> Result<(), Slot> {
+        for (slot, OrderEntry { order, .. }) in self.entries.iter().filter(|(_, entry)| !entry.is_quote) {
+            if self.slot_by_client_id(order.account, order.client_order_id).is_some() {
+                return Err(slot);
+            }
+            self.by_client_id.insert((order.account, order.client_order_id), slot);
+        }
+        Ok(())
     }
 
     /// Returns the slot of the order with this id.
@@ -172,7 +189,9 @@ impl Orders {
         let order = entry.order;
         let slot = self.entries.insert(entry);
         self.by_id.insert(order.id, slot);
-        self.by_client_id.insert((order.account, order.client_order_id), slot);
+        if !entry.is_quote {
+            self.by_client_id.insert((order.account, order.client_order_id), slot);
+        }
         slot
     }
 
@@ -180,7 +199,9 @@ impl Orders {
     pub fn remove(&mut self, slot: Slot) -> OrderEntry {
         let entry = self.entries.remove(slot);
         self.by_id.remove(entry.order.id, slot);
-        self.by_client_id.remove((entry.order.account, entry.order.client_order_id), slot);
+        if !entry.is_quote {
+            self.by_client_id.remove((entry.order.account, entry.order.client_order_id), slot);
+        }
         entry
     }
 }

@@ -59,6 +59,8 @@ impl<P: VenueHooks> LedgerOf<P> {
 
     /// Completes the restore of the venue, after its pieces.
     pub(crate) fn restore_venue(&mut self, rows: VenueRows) -> Result<(), RestoreError> {
+        let duplicate = |slot| restore_error(Table::Order, slot, "duplicate client order id");
+        self.venue.orders.index_client_ids().map_err(duplicate)?;
         let by_asset = dense(Table::Position, rows.positions)?.into_iter().map(|(_, position)| position);
         let by_market = dense(Table::MarketPosition, rows.market_positions)?.into_iter().map(|(_, position)| position);
         self.venue.position_view_mut().restore(by_asset, by_market);
@@ -107,10 +109,8 @@ impl<P: VenueHooks> LedgerOf<P> {
         }
         self.venue.orders = Orders::with_rows(entries.iter().copied(), seed);
         for (slot, entry) in &entries {
-            let Order { id, account, client_order_id, .. } = entry.order;
-            let by_client_id = self.venue.orders.slot_by_client_id(account, client_order_id);
-            if self.venue.orders.slot(id) != Some(*slot) || by_client_id != Some(*slot) {
-                return Err(restore_error(Table::Order, *slot, "duplicate order id or client order id"));
+            if self.venue.orders.slot(entry.order.id) != Some(*slot) {
+                return Err(restore_error(Table::Order, *slot, "duplicate order id"));
             }
         }
         entries.sort_unstable_by_key(|(_, entry)| entry.order.id);

@@ -3,7 +3,7 @@
 use super::Venue;
 use super::book::BookSide;
 use super::hooks::VenueHooks;
-use super::records::Order;
+use super::orders::OrderEntry;
 use crate::base::{Hashes, LedgerOf, SlotHints};
 use crate::books::BooksHooks;
 use crate::command::{Body, BuyPurchase, Command, NewOrder, OrderRef, Pricing};
@@ -23,13 +23,12 @@ impl<P: BooksHooks<Venue = Venue>> LedgerOf<P> {
     /// Returns the slot of an open order. A client order id is looked up within `account`.
     #[inline]
     pub(crate) fn open_order(&self, account: AccountId, named: OrderRef) -> Option<Slot> {
-        let is_named = |Order { id, account: owner, client_order_id, .. }: &Order| match named {
-            OrderRef::OrderId(named) => *id == named,
-            OrderRef::ClientOrderId(named) => (*owner, *client_order_id) == (account, named),
+        let is_named = |OrderEntry { order, is_quote, .. }: &OrderEntry| match named {
+            OrderRef::OrderId(named) => order.id == named,
+            OrderRef::ClientOrderId(named) => (order.account, order.client_order_id) == (account, named) && !is_quote,
         };
         let guess = self.pipeline.hints().order;
-        let found =
-            guess.filter(|slot| self.venue.orders.entries.get(*slot).is_some_and(|entry| is_named(&entry.order)));
+        let found = guess.filter(|slot| self.venue.orders.entries.get(*slot).is_some_and(is_named));
         found.or_else(|| match named {
             OrderRef::OrderId(id) => self.venue.orders.slot(id),
             OrderRef::ClientOrderId(id) => self.venue.orders.slot_by_client_id(account, id),

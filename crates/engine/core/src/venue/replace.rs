@@ -7,7 +7,7 @@ use super::iceberg::{check_display, displayed};
 use super::orders::OrderEntry;
 use super::records::Order;
 use crate::base::{Context, LedgerOf};
-use crate::command::AmendOrder;
+use crate::command::{AmendOrder, Pricing, QuoteSide};
 use crate::event::{EventBody, OrderReplaced};
 use crate::figures::Figure;
 use crate::rejection::Rejection;
@@ -54,6 +54,25 @@ impl<P: VenueHooks> LedgerOf<P> {
         if let Some(price) = amend.stop {
             self.amend_stop(market, slot, price, cx);
         }
+        self.apply_change(change, market, slot, new, cx);
+        Ok(())
+    }
+
+    /// Gives a quote a new price and open quantity.
+    pub(super) fn replace_quote(&mut self, slot: Slot, to: QuoteSide, cx: &mut Context<'_>) -> Result<(), Rejection> {
+        let old = self.venue.orders.entries[slot].order;
+        let market = self.venue.open_market(old.market)?;
+        let quantity = Quantity(old.filled.0.saturating_add(to.quantity.0));
+        let mut new = Order { quantity, pricing: Pricing::Limit(to.price), open: to.quantity, ..old };
+        self.check_new_terms(market, slot, &new, None, cx)?;
+        let change = self.plan_change(market, slot, &mut new, cx)?;
+        self.apply_change(change, market, slot, new, cx);
+        Ok(())
+    }
+
+    #[inline(always)]
+    fn apply_change(&mut self, change: Change, market: Slot, slot: Slot, new: Order, cx: &mut Context<'_>) {
+        let old = self.venue.orders.entries[slot].order;
         if new.fee_class != old.fee_class {
             self.count_in_fee_class(&new, 1);
             self.count_in_fee_class(&old, -1);
@@ -67,7 +86,6 @@ impl<P: VenueHooks> LedgerOf<P> {
             Change::Shrink => self.shrink(market, slot, new, cx),
             Change::Resubmit => self.resubmit(market, slot, new, cx),
         }
-        Ok(())
     }
 
     /// Converts a total that includes an order's standing fills to one that includes its executed fills.

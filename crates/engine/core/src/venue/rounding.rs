@@ -77,10 +77,14 @@ impl MarketEntry {
         if !self.fractions {
             return true;
         }
-        let bids = self.book.side(Side::Buy);
-        let is_bound = order.side == Side::Sell && matches!(order.pricing, Pricing::MarketToPrice(_));
-        let price = if is_bound { bids.best_price().unwrap_or_default().max(stop).max(limit) } else { limit };
+        let price = self.expected_price(order, limit, stop);
         u128::from(price.0) * u128::from(order.quantity.0) >= u128::from(self.base_unit)
+    }
+
+    /// Returns the price at which an order is valued. The limit of a market sell is only a bound, which may be one tick.
+    pub(super) fn expected_price(&self, order: &Order, limit: Price, stop: Price) -> Price {
+        let is_bound = order.side == Side::Sell && matches!(order.pricing, Pricing::MarketToPrice(_));
+        if is_bound { self.book.side(Side::Buy).best_price().unwrap_or_default().max(stop).max(limit) } else { limit }
     }
 }
 

@@ -4,7 +4,7 @@
 //! leaves the orders of the account's other connections alone. The timer of session 0 covers all of the account's
 //! orders. Session timers are independent of the account's dead man's switch, so renewing one never delays the other.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::Venue;
 use super::hooks::VenueHooks;
@@ -24,6 +24,8 @@ const TIMERS_MAX: usize = 1 << 10;
 #[derive(Debug, Default)]
 pub(super) struct Sessions {
     pub(super) orders: OrderTags<SessionId>,
+    /// The open orders that no session timer or lease cancels.
+    pub(super) kept: BTreeSet<OrderId>,
     timers: BTreeMap<TimerKey, Timestamp>,
 }
 
@@ -103,10 +105,11 @@ impl<P: VenueHooks> LedgerOf<P> {
 
     /// Returns the open orders that a session's timer covers, in id order.
     pub(super) fn orders_of_session(&self, account: AccountId, session: SessionId) -> Vec<OrderId> {
+        let is_covered = |order: &OrderId| !self.venue.terms.sessions.kept.contains(order);
         if session == SessionId(0) {
-            self.orders(account).map(|order| order.id).collect()
+            self.orders(account).map(|order| order.id).filter(is_covered).collect()
         } else {
-            self.venue.terms.sessions.orders.orders(account, session).collect()
+            self.venue.terms.sessions.orders.orders(account, session).filter(is_covered).collect()
         }
     }
 
@@ -134,11 +137,22 @@ impl<P: VenueHooks> LedgerOf<P> {
         }
     }
 
-    /// Forgets the session and the lease of an order that ends.
+    /// Exempts a new order from cancel on disconnect, if the order is still open.
+    pub(super) fn keep_on_disconnect(&mut self, order: OrderId) {
+        if self.order(order).is_some() {
+            self.venue.terms.sessions.kept.insert(order);
+            self.store_term(TermsKey::KeptOnDisconnect(order), Some(true));
+        }
+    }
+
+    /// Forgets the session, the lease and the exemption of an order that ends.
     #[cold]
     pub(super) fn untag_order(&mut self, account: AccountId, order: OrderId) {
         if self.venue.terms.sessions.orders.remove(account, order) {
             self.delete_term(TermsKey::SessionOf(order));
+        }
+        if self.venue.terms.sessions.kept.remove(&order) {
+            self.delete_term(TermsKey::KeptOnDisconnect(order));
         }
         if self.venue.terms.leases.orders.remove(account, order) {
             self.delete_term(TermsKey::LeaseOf(order));

@@ -1,4 +1,4 @@
-//! The state behind fee tiers, market amendments and sessions, and its storage.
+//! The state behind fee tiers, market amendments, sessions and quotes, and its storage.
 //!
 //! Most ledgers have none of this state, and the market and order records have no room for it. Each value is therefore
 //! stored as a piece (`base/pieces.rs`).
@@ -8,6 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::amend::Listing;
 use super::hooks::VenueHooks;
 use super::leases::Leases;
+use super::quote_protection::QuoteProtections;
+use super::quotes::Quotes;
 use super::sessions::Sessions;
 use super::tiers::FeeTiers;
 use crate::base::{
@@ -24,6 +26,8 @@ pub struct TradingTerms {
     pub(super) tiers: FeeTiers,
     pub(super) sessions: Sessions,
     pub(super) leases: Leases,
+    pub(super) quotes: Quotes,
+    pub(super) quote_protections: QuoteProtections,
     /// The markets whose bulk cancellation still has orders to cancel.
     pub(super) bulk_cancellations: BTreeSet<MarketId>,
     /// The markets whose prices have further decimal places.
@@ -84,6 +88,23 @@ impl<P: VenueHooks> LedgerOf<P> {
             TermsKey::LeaseOf(order) => {
                 let account = self.order(order).ok_or("the lease's order is missing")?.account;
                 self.venue.terms.leases.orders.insert(account, read_value(bytes)?, order);
+            }
+            TermsKey::Quote(key) => self.restore_quote(key, read_value(bytes)?)?,
+            TermsKey::QuoteProtection(key) => {
+                known_account(key.account)?;
+                self.venue.terms.quote_protections.by_asset.insert(key, read_value(bytes)?);
+            }
+            TermsKey::QuoteBlock(account) => {
+                known_account(account)?;
+                self.venue.terms.quote_protections.blocks.insert(account, read_value(bytes)?);
+            }
+            TermsKey::KeptOnDisconnect(order) => {
+                self.order(order).ok_or("the exempt order is missing")?;
+                self.venue.terms.sessions.kept.insert(order);
+            }
+            TermsKey::NotionalMin(market) => {
+                let slot = market_slot(market)?;
+                self.venue.markets[slot].notional_min = read_value(bytes)?;
             }
             TermsKey::Timer(key) => {
                 known_account(key.account)?;

@@ -90,7 +90,7 @@ impl Pair {
     }
 
     /// Proposes generated commands, except those whose result the model does not predict.
-    fn propose_modelled(&mut self, time: Timestamp, mut commands: Vec<Command>) {
+    pub fn propose_modelled(&mut self, time: Timestamp, mut commands: Vec<Command>) {
         self.prepare();
         for _ in 0..self.model.avoid_gaps(time, &mut commands) {
             self.counters.see(AVOIDED);
@@ -152,7 +152,11 @@ impl Pair {
                         assert!(reasons.contains(reason), "{reason} is not one of {reasons:?} for {command:?}");
                         assert_eq!(record.events.get(1).map(|event| &event.body), missing.as_ref(), "{command:?}");
                     }
-                    (Expected::Applied(events), _) => assert_eq!(&bodies(&record), events, "{command:?}"),
+                    (Expected::Applied(events), _) => {
+                        let mut bodies = bodies(&record);
+                        bodies.iter_mut().for_each(|body| self.check_rejected_sides(command, body));
+                        assert_eq!(&bodies, events, "{command:?}");
+                    }
                     (expected, event) => panic!("got {event:?}, expected {expected:?} for {command:?}"),
                 }
                 self.counters.record(&record);
@@ -160,6 +164,18 @@ impl Pair {
                 self.fold.add(&record, Some(command));
             }
             (expected, outcome) => panic!("got {outcome:?}, expected {expected:?} for {command:?}"),
+        }
+    }
+
+    /// Checks that each rejected side of a mass quote has a valid reason, and replaces it with the one that the model chose.
+    fn check_rejected_sides(&self, command: &Command, body: &mut EventBody) {
+        let EventBody::QuotesSet(set) = body else { return };
+        for result in &mut set.results {
+            let key = (set.request.account, command.id, result.market, result.side);
+            if let Some((reason, valid)) = result.rejection.as_mut().zip(self.model.quoting.rejections.get(&key)) {
+                assert!(valid.contains(reason), "{reason} is not one of {valid:?} for {key:?} of {command:?}");
+                *reason = valid[0];
+            }
         }
     }
 

@@ -21,6 +21,9 @@ pub fn check(rejected: &Rejected, command: &Command, level: u32, fold: &Fold) {
     if let Some(limit) = figure!(rejected, Maximum | OrderLimit | OpenLimit | PositionLimit) {
         assert!(figure!(rejected, Requested) > Some(limit), "{rejected:?}");
     }
+    if rejected.reason == Rejection::NotionalBelowMin {
+        assert!(figure!(rejected, Requested).unwrap() < figure!(rejected, Minimum).unwrap(), "{rejected:?}");
+    }
     if !matches!(rejected.reason, Rejection::InsufficientAvailable | Rejection::ProceedsSpent) {
         return;
     }

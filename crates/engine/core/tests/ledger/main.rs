@@ -16,6 +16,7 @@ mod model;
 mod mrp;
 mod positions;
 mod properties;
+mod quotes;
 mod revisions;
 mod undos;
 mod value;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use crate::auth::authenticate::Caller;
 use crate::auth::quota::Quota;
 use crate::errors::ApiError;
-use counterfoil_core::command::Transaction;
+use counterfoil_core::command::{MassQuote, Transaction};
 use counterfoil_proto::v1 as pb;
 
 /// The amount of a gateway session's data that counts as one command.
@@ -50,8 +50,6 @@ impl Charge {
     /// Returns the cost of a request.
     #[must_use]
     pub fn of(wire: &[pb::Command], caller: &Caller) -> Self {
-        use pb::command::Body::{CancelOrder, MassCancel};
-        let is_cancel = |it: &pb::Command| matches!(it.body, Some(CancelOrder(_) | MassCancel(_)));
         match caller.quota() {
             None => Self::Nothing,
             Some(quota) if wire.iter().all(is_cancel) && quota.exempts_cancels() => {
@@ -82,10 +80,22 @@ impl Charge {
     }
 }
 
-/// Returns the number of commands that a command counts as. Each leg of a transaction costs as much as a transfer.
+/// Returns whether a command can only cancel orders.
+fn is_cancel(wire: &pb::Command) -> bool {
+    let only_cancels = |it: &pb::Quote| it.bid_quantity.max(it.ask_quantity).unwrap_or_default() == 0;
+    match &wire.body {
+        Some(pb::command::Body::CancelOrder(_) | pb::command::Body::MassCancel(_)) => true,
+        Some(pb::command::Body::MassQuote(it)) => !it.reset_protection && it.quotes.iter().all(only_cancels),
+        _ => false,
+    }
+}
+
+/// Returns the number of commands that a command counts as. Each leg of a transaction costs as much as a transfer, and
+/// each market of a mass quote as much as an order.
 fn rate_limit_cost(wire: &pb::Command) -> usize {
     match &wire.body {
         Some(pb::command::Body::Transaction(transaction)) => transaction.legs.len().clamp(1, Transaction::LEGS_MAX),
+        Some(pb::command::Body::MassQuote(it)) => it.quotes.len().clamp(1, MassQuote::MARKETS_MAX),
         Some(pb::command::Body::UpdateGatewaySession(update)) => 1 + update.data.len() / DATA_BYTES_PER_COMMAND,
         _ => 1,
     }

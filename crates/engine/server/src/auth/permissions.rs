@@ -91,6 +91,7 @@ required_permission! {
     ListFeeTiersRequest { |_| Permission::TO_READ_ALL }
     GetFeeRatesRequest { |it| account(it.account_id, Permission::AnyRole) }
     GetCancelTimersRequest { |it| account(it.account_id, Permission::AnyRole) }
+    GetQuotesRequest { |it| account(it.account_id, Permission::AnyRole) }
     GetOrderStatesRequest { |_| Permission::AnyRole }
     GetGatewaySessionRequest { |it| if it.principal.is_empty() { Permission::AnyRole } else { Permission::TO_READ_ALL } }
 

@@ -189,9 +189,13 @@ impl CancelTimers {
         }
         let lease_of = |key| held.get(&key).copied().unwrap_or_else(|| self.registered.get(&key)?.lease);
         for (command, lease) in commands.iter().zip(&mut changes.leases) {
-            if let Some(Body::NewOrder(order @ pb::NewOrder { lease_id: 0, .. })) = &command.body {
-                let sessions = [Some(order.session_id), Some(0), None];
-                *lease = sessions.into_iter().find_map(|session| lease_of((order.account_id, session)));
+            if let Some(
+                Body::NewOrder(pb::NewOrder { account_id, session_id, lease_id: 0, keep_on_disconnect: false, .. })
+                | Body::MassQuote(pb::MassQuote { account_id, session_id, lease_id: 0, .. }),
+            ) = &command.body
+            {
+                let sessions = [Some(*session_id), Some(0), None];
+                *lease = sessions.into_iter().find_map(|session| lease_of((*account_id, session)));
             }
         }
         Ok(changes)

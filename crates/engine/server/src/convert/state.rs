@@ -58,6 +58,7 @@ pub fn market(ledger: &Ledger, market: &Market) -> pb::Market {
         price_decimals: ledger.price_decimals(market.id).into(),
         unit_fees: unless_default(&ledger.unit_fees(market.id)),
         phase_set_by: ledger.phase_set_by(market.id).to_wire(),
+        notional_min: unsigned(ledger.notional_min(market.id)),
     }
 }
 

@@ -40,6 +40,26 @@ pub(super) fn commands() -> Vec<Body> {
             ..Default::default()
         }),
         Body::AssignSelfTradeGroup(pb::AssignSelfTradeGroup { account_id, group: "DESK".to_owned() }),
+        Body::MassQuote(pb::MassQuote {
+            account_id,
+            quotes: vec![pb::Quote {
+                market_id,
+                bid_price: 99,
+                bid_quantity: Some(3),
+                ask_price: 101,
+                ask_quantity: Some(2),
+            }],
+            cancel_others: true,
+            ..Default::default()
+        }),
+        Body::SetQuoteProtection(pb::SetQuoteProtection {
+            account_id,
+            asset_id: 1,
+            window_ms: 1_000,
+            traded_max: 5,
+            net_max: 3,
+            block_ms: 500,
+        }),
         Body::AssignFeeTier(pb::AssignFeeTier { account_id, tier: "GOLD".to_owned() }),
         Body::SuspendMarket(pb::SuspendMarket { market_id, suspended: true }),
         Body::SetReferencePrice(pb::SetReferencePrice { market_id, price: 100, corrects_first_price: false }),

@@ -20,6 +20,8 @@ pub struct PastOrder {
     pub key: String,
     /// Whether the order has a stop price that has not triggered it.
     pub is_waiting: bool,
+    /// Whether a mass quote entered the order.
+    pub is_quote: bool,
 }
 
 impl PastOrder {
@@ -34,6 +36,7 @@ impl PastOrder {
             terms: OrderTerms::default(),
             key: String::new(),
             is_waiting: false,
+            is_quote: false,
         }
     }
 

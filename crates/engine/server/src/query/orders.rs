@@ -59,11 +59,12 @@ struct OpenOrder {
     order: Order,
     /// The terms that are still in force. No event records each move of a trailing stop.
     terms: OrderTerms,
+    is_quote: bool,
 }
 
 impl OpenOrder {
     fn of(ledger: &Ledger, order: &Order) -> Self {
-        Self { order: *order, terms: ledger.order_terms(order.id) }
+        Self { order: *order, terms: ledger.order_terms(order.id), is_quote: ledger.is_quote(order.id) }
     }
 }
 
@@ -330,12 +331,20 @@ pub(super) fn past_order_id(
         OrderRef::ClientOrderId(id) => {
             let key = CommandKey { scope: Scope::Trading, account: account.unwrap_or_default(), id };
             let Some(record) = command_record(reading, &key, horizon, last)? else { return Ok(None) };
+            // The quotes of a command share its id, which therefore names none of them.
+            if sets_quotes(&record) {
+                return Ok(None);
+            }
             let is_acceptance =
                 |body: &EventBody| matches!(body, EventBody::OrderAccepted(accepted) if accepted.id == id);
             let accepted = record.view().events().find(|(_, body, _)| is_acceptance(body));
             Ok(accepted.map(|(sequence, ..)| OrderId(sequence.0)))
         }
     }
+}
+
+fn sets_quotes(record: &Record) -> bool {
+    record.view().bodies().any(|body| matches!(body, EventBody::QuotesSet(_)))
 }
 
 /// Rebuilds an order from its events up to `last`, or returns `None` if there is no such order. Calls `on_change` after
@@ -355,6 +364,7 @@ pub(super) fn rebuild(
     let mut past = PastOrder::accepted(accepted_at, record.stamp.time, accepted);
     past.order.entered_by = record.origin.map(|origin| origin.by).unwrap_or_default();
     past.key = client_order_key(record, accepted.id);
+    past.is_quote = sets_quotes(record);
     let mut take = |sequence, record: &Record, body: &EventBody| {
         past.take(body);
         on_change(&past, record, sequence, body)
@@ -390,7 +400,7 @@ pub(super) fn rebuild(
 /// Converts a rebuilt order for the response.
 pub(super) fn show_past(past: PastOrder) -> pb::Order {
     let order = state::order(&past.order, &past.terms, past.reason, past.accepted_at.0);
-    pb::Order { client_order_key: past.key, ..order }
+    pb::Order { client_order_key: past.key, quote: past.is_quote, ..order }
 }
 
 /// Converts an order that is open as of event `last` for the response. A partial read falls back to the state alone.
@@ -400,7 +410,7 @@ fn show_open(events: &mut EventReader<'_>, open: &OpenOrder, last: Sequence) -> 
     let order = Order { quantity: Quantity(open.order.filled.0 + open.order.open.0), ..open.order };
     let detailed = with_details(events, &order, open.terms.stop, last);
     let from_state = || pb::Order { details_unavailable: true, ..state::order(&order, &open.terms, None, 0) };
-    Ok(events.reading().optional(detailed)?.unwrap_or_else(from_state))
+    Ok(pb::Order { quote: open.is_quote, ..events.reading().optional(detailed)?.unwrap_or_else(from_state) })
 }
 
 /// Converts an open order with the details that only the journal has. Reads only the record that accepted the order,

@@ -1,4 +1,4 @@
-//! Trade reports, fee tiers and cancel timers.
+//! Trade reports, fee tiers, cancel timers and quotes.
 
 use super::Queries;
 use super::reference::no_account;
@@ -9,7 +9,7 @@ use crate::paging::{Cursor, PageQuery};
 use counterfoil_core::Ledger;
 use counterfoil_core::command::UnitFees;
 use counterfoil_core::event::{EventBody, TradeReport};
-use counterfoil_core::types::Sequence;
+use counterfoil_core::types::{AccountId, Sequence};
 use counterfoil_proto::convert::{ToWire, request};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
@@ -106,6 +106,38 @@ impl Queries {
         let state_read = self.reads.inspect(consistency, find).await?;
         let (cancel_all_at, sessions) = state_read.value.ok_or_else(|| no_account(id))?;
         Ok(pb::GetCancelTimersResponse { cancel_all_at, sessions, position: Some(state_read.position) })
+    }
+
+    pub(super) async fn get_quotes(&self, req: pb::GetQuotesRequest) -> Result<pb::GetQuotesResponse, ApiError> {
+        let consistency = request::consistency(req.consistency.as_ref())?;
+        let id = request::account_id(req.account_id, "account_id")?;
+        let find = move |ledger: &Ledger| ledger.account(id).map(|_| quotes_of(ledger, id));
+        let state_read = self.reads.inspect(consistency, find).await?;
+        let response = state_read.value.ok_or_else(|| no_account(id))?;
+        Ok(pb::GetQuotesResponse { position: Some(state_read.position), ..response })
+    }
+}
+
+fn quotes_of(ledger: &Ledger, account: AccountId) -> pb::GetQuotesResponse {
+    let quotes = ledger.quotes(account).map(|order| pb::OpenQuote {
+        market_id: order.market.0,
+        side: order.side.to_wire(),
+        price: order.limit().to_wire(),
+        open: order.open.0,
+        order_id: order.id.0,
+    });
+    let protections = ledger.quote_protections(account).map(|it| pb::QuoteProtection {
+        limits: it.limits.to_wire(),
+        traded: it.traded.to_wire(),
+        net: it.net.0,
+    });
+    let block = ledger.quote_block(account);
+    pb::GetQuotesResponse {
+        quotes: quotes.collect(),
+        protections: protections.collect(),
+        blocked: block.is_some(),
+        blocked_until: block.and_then(|block| block.until).to_wire(),
+        position: None,
     }
 }
 

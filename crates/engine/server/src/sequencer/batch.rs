@@ -49,6 +49,8 @@ pub struct Batch {
     pub(super) resolved: Option<Box<ResolvedCommand>>,
     /// Whether a command changes an order or a trade, and its sender would misread fine prices.
     pub(crate) is_coarse: bool,
+    /// Whether an order has a deadline, so the leader must confirm its quorum before it stamps the batch.
+    pub(crate) has_deadline: bool,
 }
 
 /// The typical size of an encoded command, in bytes.
@@ -136,6 +138,7 @@ impl Batch {
         }
         self.commands += other.commands;
         self.is_coarse |= other.is_coarse;
+        self.has_deadline |= other.has_deadline;
         self.chain_open = other.chain_open;
     }
 

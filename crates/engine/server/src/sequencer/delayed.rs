@@ -1,4 +1,7 @@
-//! Queues the requests that must wait for a read of the history, each in a task of its own.
+//! Queues the requests that must wait for a read of the history or for a quorum, each in a task of its own.
+//!
+//! A log entry keeps its time, however late it commits. An order with a deadline is therefore stamped only after a quorum
+//! has confirmed the leader.
 //!
 //! A reversal needs immutable records (`attach`). A [lot resolution](crate::lots) instead depends on every earlier
 //! production command, so its request is queued in steps:
@@ -24,6 +27,7 @@ use crate::errors::ApiError;
 use crate::lots::LotResolver;
 use counterfoil_core::command::ResolvedCommand;
 use counterfoil_core::types::{Sequence, Term};
+use counterfoil_proto::convert::request::Consistency;
 
 /// The entrance to the sequencer's queue. Cheap to clone.
 #[derive(Debug, Clone)]
@@ -43,7 +47,10 @@ impl Intake {
     /// Queues a request after the earlier requests of its lane. If the records of a reversal cannot be read, no later
     /// command is executed.
     pub async fn queue_delayed(self, mut request: Request, mut turn: Option<Turn>, term: Term) {
-        let attached = self.attach_records(&mut request).await;
+        let attached = match self.confirm_quorum(&request.batch).await {
+            Ok(()) => self.attach_records(&mut request).await,
+            Err(error) => Err(error),
+        };
         if let Some(turn) = &mut turn {
             turn.wait().await;
         }
@@ -65,6 +72,14 @@ impl Intake {
         });
         // The receiver is dropped if the client has disconnected.
         let _ = request.reply.send(outcome);
+    }
+
+    async fn confirm_quorum(&self, batch: &Batch) -> Result<(), ApiError> {
+        if batch.has_deadline {
+            self.resolver.reads.wait_for_consistency(Consistency::Linearizable).await
+        } else {
+            Ok(())
+        }
     }
 
     /// Attaches the records of the first reversals, and returns the others.

@@ -183,8 +183,10 @@ impl Sequencer {
         let counted = Some((self.request_counters.clone(), Instant::now(), batch.len()));
         let (reply, answer) = oneshot::channel();
         let shared = batch.has_production.then(|| self.intake.production.try_read());
-        let must_wait =
-            matches!(shared, Some(Err(_))) || !batch.unresolved.is_empty() || self.intake.needs_records(&batch);
+        let must_wait = matches!(shared, Some(Err(_)))
+            || batch.has_deadline
+            || !batch.unresolved.is_empty()
+            || self.intake.needs_records(&batch);
         let request = Request { batch, reply, lane: lane.cloned(), permit: Some(permit) };
         if must_wait || lane.is_some_and(Lane::is_delayed) {
             // The permits also bound the number of these tasks.

@@ -40,6 +40,7 @@ fn is_audited(body: &EventBody, by: PrincipalId) -> bool {
         | EventBody::FeeTierSet(_)
         | EventBody::FeeTierAssigned(_)
         | EventBody::SelfTradeGroupAssigned(_)
+        | EventBody::QuoteProtectionSet(_)
         | EventBody::ReferencePriceSet(_)
         | EventBody::AuctionRulesSet(_)
         | EventBody::TradingHoursSet(_)

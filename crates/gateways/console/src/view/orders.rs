@@ -48,6 +48,7 @@ pub fn cancel_explanation(reason: i32) -> Option<&'static str> {
             "The reserved goods were written off by a count, an adjustment or scrap, or their lot was blocked."
         }
         Reason::PrincipalSuspended => "The principal that placed the order was suspended.",
+        Reason::QuoteProtection => "The account's quotes reached a limit of their protection.",
         Reason::MarketAmended => "The order did not fit the market's new tick or lot size.",
         Reason::MarketDelisted => "The market was delisted.",
         Reason::PositionLimit => "The order's next trade would have exceeded the account's position limit.",

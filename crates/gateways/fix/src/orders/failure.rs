@@ -117,6 +117,7 @@ impl Failure {
             "D" => self.add_to_report(report_without_order(request, '8', rejection_id(request))),
             "H" => self.add_to_report(report_without_order(request, 'I', STATUS_EXEC_ID)),
             "F" | "G" => self.cancel_reject(request, order),
+            "i" | "Z" => super::quotes::rejection(request, self),
             "q" => mass_cancel_report(request, NONE)
                 .with(tags::MASS_CANCEL_RESPONSE, 0)
                 .with(tags::MASS_CANCEL_REJECT_REASON, self.mass_cancel_reason())
@@ -137,7 +138,8 @@ impl Failure {
             Self::Rejection(R::UnknownOrder) => 5,
             Self::Rejection(R::IdReused) => 6,
             Self::Rejection(R::NoClosingTime | R::OrderNotForPhase) | Self::Invalid(_) => 11,
-            Self::Rejection(R::QuantityNotInLots | R::DisplayTooSmall) | Self::InvalidQuantity(_) => 13,
+            Self::Rejection(R::QuantityNotInLots | R::DisplayTooSmall | R::NotionalBelowMin)
+            | Self::InvalidQuantity(_) => 13,
             Self::Rejection(R::UnknownAccount) => 15,
             _ => OTHER,
         };

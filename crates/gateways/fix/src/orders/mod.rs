@@ -1,9 +1,10 @@
 //! Order entry and drop copy.
 //!
-//! Requests become commands ([`requests`], [`terms`]) and wait in a [`queue`]. Events become reports ([`reporter`]), and
-//! rejections and queries get [`responses`] of their own. This module merges reports and responses: it reports events
-//! only up to the oldest request's position in the ledger, and then completes that request. The client therefore sees
-//! responses in the order of its requests. If a cancel comes too late, the client sees the fill before the rejection.
+//! Requests become commands ([`requests`], [`terms`], [`quotes`]) and wait in a [`queue`]. Events become reports
+//! ([`reporter`]), and rejections and queries get [`responses`] of their own. This module merges reports and responses:
+//! it reports events only up to the oldest request's position in the ledger, and then completes that request. The
+//! client therefore sees responses in the order of its requests. If a cancel comes too late, the client sees the fill
+//! before the rejection.
 
 mod cache;
 mod cursor;
@@ -13,6 +14,7 @@ mod leases;
 mod lookup;
 mod order;
 mod queue;
+mod quotes;
 mod reporter;
 mod requests;
 mod responses;

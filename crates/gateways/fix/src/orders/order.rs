@@ -37,6 +37,8 @@ pub struct Order {
     /// Whether the order waits for its stop price.
     pub is_waiting: bool,
     pub is_expired: bool,
+    /// Whether a mass quote entered the order. Its ClOrdID is then the QuoteID of the last one that changed it.
+    pub is_quote: bool,
     /// The client's TimeInForce, if known, for an order that had to become good-for-auction below feature level 4.
     pub auction_time_in_force: String,
     /// The trading day on which the order got `cl_ord_id`, as YYYYMMDD; 0 without a schedule.
@@ -91,6 +93,7 @@ impl Order {
             value: state.filled_value.parse().unwrap_or_default(),
             is_waiting: order.waiting,
             is_expired: order.status() == OrderStatus::Expired,
+            is_quote: order.quote,
             ..Self::new(order.client_order_id.to_vec().into(), cl_ord_id, terms)
         }
     }

@@ -2,6 +2,8 @@
 
 use std::collections::{HashMap, VecDeque};
 
+use counterfoil_client::api;
+
 use super::failure::Failure;
 use super::order::Order;
 use crate::codec::Message;
@@ -28,6 +30,8 @@ pub enum Outcome {
         count: u64,
         failure: Option<Failure>,
     },
+    /// The result for each side of a mass quote.
+    Quotes(Vec<api::QuoteResult>),
     Status,
 }
 
@@ -43,8 +47,9 @@ pub struct Request {
 }
 
 impl Request {
+    /// Returns the ClOrdID, or the QuoteID that takes its place.
     pub fn cl_ord_id(&self) -> &str {
-        self.message.get(tags::CL_ORD_ID).unwrap_or_default()
+        self.message.get(tags::CL_ORD_ID).or_else(|| self.message.get(tags::QUOTE_ID)).unwrap_or_default()
     }
 }
 

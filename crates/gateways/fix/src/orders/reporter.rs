@@ -48,6 +48,8 @@ struct Cause<'a> {
     key: &'a str,
     /// The record's later events.
     following: &'a [api::Event],
+    /// Whether the event's command is a mass quote.
+    is_quote: bool,
 }
 
 /// One side of a trade.
@@ -103,6 +105,15 @@ fn changed_orders(event: &api::Event) -> impl Iterator<Item = (u64, u64)> {
         _ => ((0, 0), (0, 0)),
     };
     [one, other].into_iter().filter(|(id, _)| *id != 0)
+}
+
+/// Returns whether an event of a mass quote only does what the command asked for. The acknowledgement stands for its report.
+fn is_requested(event: &api::Event) -> bool {
+    match &event.body {
+        Some(Event::OrderAccepted(_) | Event::OrderReplaced(_)) => true,
+        Some(Event::OrderCancelled(it)) => matches!(it.reason(), CancelReason::Requested | CancelReason::MassCancel),
+        _ => false,
+    }
 }
 
 impl Reporter {
@@ -164,8 +175,11 @@ impl Reporter {
         out: &mut Vec<Body>,
     ) -> Result<(), Error> {
         let (key, time) = (keys::of_record(record), Timestamp(record.time));
+        let is_quote = record.events.iter().any(|event| matches!(event.body, Some(Event::QuotesSet(_))));
+        let is_acknowledged = is_quote && !self.lookup.is_drop_copy() && self.lookup.cl_ord_id(key).is_some();
         for (index, event) in record.events.iter().enumerate() {
-            let cause = Cause { sequence: event.sequence, time, key, following: &record.events[index + 1..] };
+            let cause = Cause { sequence: event.sequence, time, key, following: &record.events[index + 1..], is_quote };
+            let reports_before = out.len();
             match &event.body {
                 Some(Event::OrderAccepted(it)) => out.extend(self.accept(it, request, cause).await?),
                 Some(Event::Trade(it)) => self.trade(it, cause, out).await?,
@@ -187,6 +201,9 @@ impl Reporter {
                     Box::pin(self.reported_trade(it, cause, out)).await?;
                 }
                 _ => {}
+            }
+            if is_acknowledged && is_requested(event) {
+                out.truncate(reports_before);
             }
             self.cursor.reported = event.sequence;
         }
@@ -259,7 +276,7 @@ impl Reporter {
         // The id is copied, because a slice would keep the whole response in memory.
         let mut order =
             Order { id: cause.sequence, ..Order::new(event.client_order_id.to_vec().into(), cl_ord_id, terms) };
-        order.day = keys::day_of(cause.key);
+        (order.day, order.is_quote) = (keys::day_of(cause.key), cause.is_quote);
         if let Some(request) = request.filter(|request| request.cl_ord_id == order.cl_ord_id) {
             order.auction_time_in_force.clone_from(&request.auction_time_in_force);
         }

@@ -14,6 +14,7 @@ use super::keys::CL_ORD_ID_BYTES_MAX;
 use super::lookup::{ANY_ACCOUNT, Lookup};
 use super::order::Order;
 use super::queue::is_retry;
+use super::quotes::is_quote_request;
 use super::{Orders, Request, terms};
 use crate::codec::Message;
 use crate::instruments::Instrument;
@@ -21,19 +22,23 @@ use crate::tags;
 
 /// The first feature level at which the ledger records short sales.
 const SHORT_SALES_SINCE: u32 = 4;
+/// The first feature level that can exempt an order from cancel on disconnect.
+const EXEMPTIONS_SINCE: u32 = 5;
 
 impl Orders {
     /// Returns the commands for a request, and sets the request's `account_id` and `order`.
     pub(super) async fn translate(&mut self, request: &mut Request) -> Result<Vec<api::Command>, RequestError> {
         let length = self.config.encoding.len_of(request.cl_ord_id());
         if length > CL_ORD_ID_BYTES_MAX || request.cl_ord_id().contains(char::is_control) {
-            let rule = format!("ClOrdID(11) must have at most {CL_ORD_ID_BYTES_MAX} bytes and no control characters");
+            let field = if is_quote_request(&request.message) { "QuoteID(117)" } else { "ClOrdID(11)" };
+            let rule = format!("{field} must have at most {CL_ORD_ID_BYTES_MAX} bytes and no control characters");
             return Err(invalid(rule).into());
         }
         let id = self.reporter.lookup.key(request.cl_ord_id());
         let bodies = match request.message.msg_type() {
             "D" => vec![self.new_order(request, id.clone()).await?],
             "q" => self.mass_cancel(request).await?,
+            "i" | "Z" => vec![Box::pin(self.mass_quote(request)).await?],
             _ => vec![self.cancel_or_replace(request).await?],
         };
         // For mass cancels, and below feature level 4, the ledger detects duplicates only within an account.
@@ -96,11 +101,15 @@ impl Orders {
         Ok(current.ok_or_else(|| invalid("Account(1) is required"))?)
     }
 
+    pub(super) async fn account_or_default(&mut self, request: &Request) -> Result<u64, RequestError> {
+        match self.account(&request.message).await? {
+            Some(account_id) => Ok(account_id),
+            None => self.default_account(request).await,
+        }
+    }
+
     async fn new_order(&mut self, request: &mut Request, id: bytes::Bytes) -> Result<Body, RequestError> {
-        request.account_id = match self.account(&request.message).await? {
-            Some(account_id) => account_id,
-            None => self.default_account(request).await?,
-        };
+        request.account_id = self.account_or_default(request).await?;
         let instrument = self.instrument(&request.message).await?;
         let terms = terms::parse(&request.message, &instrument)?;
         let terms = api::NewOrder { account_id: request.account_id, session_id: self.session_id, ..terms };
@@ -108,6 +117,13 @@ impl Orders {
             return Err(invalid("Side 5 (sell short) requires feature level 4").into());
         }
         let mut order = Order::new(id, request.cl_ord_id().to_owned(), terms);
+        order.terms.keep_on_disconnect = self.config.keep_multi_day_orders && order.is_multi_day();
+        if order.terms.keep_on_disconnect && !self.reporter.lookup.client.has_feature_level(EXEMPTIONS_SINCE).await? {
+            return Err(invalid("the session's setting keep_multi_day_orders requires feature level 5").into());
+        }
+        if request.message.get(tags::EXPIRE_DATE).is_some() {
+            Box::pin(terms::expire_with_trading_date(self.lookup_after_flush().await?, &mut order.terms)).await?;
+        }
         if matches!(terms.time_in_force(), TimeInForce::AtTheOpen | TimeInForce::AtTheClose) {
             Box::pin(terms::adapt_to_level(self.lookup_after_flush().await?, &mut order)).await?;
         }
@@ -145,13 +161,20 @@ impl Orders {
         if message.get(tags::SYMBOL) != Some(&instrument.symbol) || terms::side(message)? != order.terms.side() {
             return Err(invalid("Symbol(55) and Side(54) must match the order").into());
         }
+        if order.is_quote {
+            return Err(invalid("the order is a quote; send a MassQuote or a QuoteCancel").into());
+        }
         // Unlike the order id, this reference is known before the order is acknowledged.
         let reference =
             Some(api::OrderReference { reference: Some(Reference::ClientOrderId(order.command_id.clone())) });
         if message.msg_type() == "F" {
             return Ok(Body::CancelOrder(api::CancelOrder { account_id, order: reference }));
         }
-        let new = terms::parse(message, &instrument)?;
+        let mut new = terms::parse(message, &instrument)?;
+        // An order from an earlier release of the gateway expires at midnight UTC.
+        if message.get(tags::EXPIRE_DATE).is_some() && new.expires_at != order.terms.expires_at {
+            Box::pin(terms::expire_with_trading_date(self.lookup_after_flush().await?, &mut new)).await?;
+        }
         terms::check_replacement(message, order, &new)?;
         let limit_price = match new.pricing {
             Some(Pricing::LimitPrice(price) | Pricing::WorstPrice(price)) => price,

@@ -1,4 +1,4 @@
-//! The responses that no event produces: rejections, status reports and mass cancel reports.
+//! The responses that no event produces: rejections, status reports, mass cancel reports and acknowledgements of quotes.
 
 use counterfoil_client::api::{self, Rejection, Side};
 
@@ -9,7 +9,7 @@ use super::keys::CL_ORD_ID_BYTES_MAX;
 use super::lookup::ANY_ACCOUNT;
 use super::order::Order;
 use super::queue::{Outcome, Progress, Request, is_retry};
-use super::{Orders, terms};
+use super::{Orders, quotes, terms};
 use crate::codec::{Body, Message, Timestamp};
 use crate::error::Error;
 use crate::tags;
@@ -18,7 +18,7 @@ use crate::tags;
 /// That requires a command that depends on the current state of its order or market.
 fn can_have_caused(request: &Message, original: &api::CommandResult) -> bool {
     match request.msg_type() {
-        "D" => request.get(tags::PRICE).is_none(),
+        "D" => request.get(tags::PRICE).is_none() || request.get(tags::EXPIRE_DATE).is_some(),
         "F" => original.order.as_ref().is_some_and(|order| order.status() == api::OrderStatus::Cancelled),
         msg_type => msg_type == "G",
     }
@@ -66,6 +66,9 @@ impl Orders {
             Some(rejection) => Outcome::Failure(rejection.into()),
             None if is_duplicate && !is_retry(&request.message) => Outcome::Failure(Rejection::IdReused.into()),
             None if request.message.msg_type() == "q" => Outcome::MassCancel { count, failure: None },
+            None if quotes::is_quote_request(&request.message) => {
+                Outcome::Quotes(results.into_iter().flat_map(|result| result.quotes).collect())
+            }
             None if is_duplicate && (differs || request.message.flag(tags::POSS_RESEND)) => Outcome::Status,
             None => Outcome::Success,
         };
@@ -96,6 +99,7 @@ impl Orders {
                     .with_some(tags::MASS_CANCEL_RESPONSE, message.get(tags::MASS_CANCEL_REQUEST_TYPE))
                     .with(tags::TOTAL_AFFECTED_ORDERS, count),
             ),
+            Outcome::Quotes(results) => out.extend(quotes::acknowledgement(message, results)),
             Outcome::Status => match Box::pin(self.status(message)).await {
                 Ok(reports) => out.extend(reports),
                 Err(error) => out.push(error.into_failure()?.response(message, None)),

@@ -2,6 +2,7 @@
 
 use counterfoil_client::api::new_order::Pricing;
 use counterfoil_client::api::{self, Phase, Rejection, SelfTradePrevention, Side, TimeInForce};
+use counterfoil_proto::convert;
 
 use super::failure::{Failure, RequestError, invalid};
 use super::lookup::Lookup;
@@ -136,7 +137,7 @@ fn expiry(request: &Message) -> Result<u64, Failure> {
     }
 }
 
-fn self_trade_prevention(request: &Message) -> Result<SelfTradePrevention, Failure> {
+pub fn self_trade_prevention(request: &Message) -> Result<SelfTradePrevention, Failure> {
     Ok(match request.get(tags::SELF_MATCH_PREVENTION_INSTRUCTION).unwrap_or("1") {
         "1" => SelfTradePrevention::CancelNewest,
         "2" => SelfTradePrevention::CancelOldest,
@@ -187,6 +188,15 @@ pub fn check_replacement(request: &Message, order: &Order, new: &api::NewOrder) 
 
 async fn market(lookup: &Lookup, market_id: u32) -> Result<api::Market, RequestError> {
     Ok(instruments::market(&lookup.client, api::get_market_request::Key::MarketId(market_id)).await?)
+}
+
+/// Moves the expiry of an order with ExpireDate(432) from the end of that date in UTC to the end of that trading date,
+/// if the market has a calendar.
+pub async fn expire_with_trading_date(lookup: &Lookup, terms: &mut api::NewOrder) -> Result<(), RequestError> {
+    let Some(calendar) = market(lookup, terms.market_id).await?.calendar else { return Ok(()) };
+    terms.expires_at = convert::trading_date_start(&calendar, terms.expires_at)
+        .map_err(|error| invalid(format!("ExpireDate(432) requires the market's calendar, but {error}")))?;
+    Ok(())
 }
 
 /// Below feature level 4, the ledger has no at-the-open and at-the-close orders. Turns such an order into a

@@ -1,4 +1,4 @@
-//! Reconstructs commands that administer a market, amend a stop, or report, cancel or correct a trade.
+//! Reconstructs commands that administer a market, set quotes, amend a stop, or report, cancel or correct a trade.
 
 use api::command::Body;
 use api::event::Body as Event;
@@ -20,6 +20,9 @@ const UNKNOWN_SEED: u64 = 1;
 /// record's log entry.
 pub(super) fn command_of(record: &api::Record, ledger: &Ledger) -> Option<Body> {
     let mut events = record.events.iter().filter_map(|event| event.body.as_ref());
+    if let Some(Event::QuotesSet(set)) = events.clone().find(|event| matches!(event, Event::QuotesSet(_))) {
+        return set.request.clone().map(Body::MassQuote);
+    }
     Some(match (events.next()?.clone(), events.next()) {
         (Event::MarketAmended(it), _) => Body::AmendMarket(it),
         (Event::MarketDelisted(it), _) => Body::DelistMarket(it),
@@ -29,6 +32,7 @@ pub(super) fn command_of(record: &api::Record, ledger: &Ledger) -> Option<Body> 
         (Event::FeeTierSet(it), _) => Body::SetFeeTier(it),
         (Event::FeeTierAssigned(it), _) => Body::AssignFeeTier(it),
         (Event::SelfTradeGroupAssigned(it), _) => Body::AssignSelfTradeGroup(it),
+        (Event::QuoteProtectionSet(it), _) => Body::SetQuoteProtection(it),
         (Event::MarketSuspended(it), _) => Body::SuspendMarket(it),
         (Event::ReferencePriceSet(it), _) => Body::SetReferencePrice(it),
         (Event::AuctionRulesSet(it), _) => Body::SetAuctionRules(api::SetAuctionRules { seed: UNKNOWN_SEED, ..it }),

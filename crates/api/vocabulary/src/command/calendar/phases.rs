@@ -97,18 +97,20 @@ impl TradingCalendar {
     /// Returns the trading date at a time, and the time at which that date starts. A date starts at midnight, or with
     /// its session if that begins on the evening before.
     pub fn trading_date_at(&self, time: Timestamp) -> (Day, Timestamp) {
-        let minute = self.first_minute();
-        let start = |date| {
-            let session = self.changes(date, date).next().map(|change| change.at);
-            let (seconds, _) = self.first_occurrence(date, minute);
-            let by_clock = Timestamp(seconds.max(0).cast_unsigned().saturating_mul(NANOS_PER_SECOND));
-            // An auction lasts its real duration, so it can start before that minute if the clocks change.
-            session.map_or(by_clock, |session| session.min(by_clock))
-        };
-        let date = self.date_from(minute, time);
+        let date = self.date_from(self.first_minute(), time);
         let next = Day(date.0 + 1);
-        let date = if start(next) <= time { next } else { date };
-        (date, start(date))
+        let date = if self.start_of(next) <= time { next } else { date };
+        (date, self.start_of(date))
+    }
+
+    /// Returns the time at which a trading date starts, and the previous one ends.
+    #[must_use]
+    pub fn start_of(&self, date: Day) -> Timestamp {
+        let session = self.changes(date, date).next().map(|change| change.at);
+        let (seconds, _) = self.first_occurrence(date, self.first_minute());
+        let by_clock = Timestamp(seconds.max(0).cast_unsigned().saturating_mul(NANOS_PER_SECOND));
+        // An auction lasts its real duration, so it can start before that minute if the clocks change.
+        session.map_or(by_clock, |session| session.min(by_clock))
     }
 
     /// Returns the first time, in seconds, at which clocks have reached a minute of a date, and whether they skip it.

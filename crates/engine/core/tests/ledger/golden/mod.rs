@@ -17,6 +17,7 @@ mod parse_production;
 mod print;
 mod print_planning;
 mod print_production;
+mod quotes;
 mod venue;
 
 use std::fmt::Write;
@@ -301,6 +302,7 @@ impl Transcript {
             Some(("orders", symbol)) => venue::open_orders(&self.bench.ledger, symbol, &self.names, &mut self.out),
             Some(("positions", account)) => venue::positions(&self.bench.ledger, account, &self.names, &mut self.out),
             Some(("timers", account)) => venue::timers(&self.bench.ledger, account, &self.names, &mut self.out),
+            Some(("quotes", account)) => quotes::quotes(&self.bench.ledger, account, &self.names, &mut self.out),
             Some(("rates", subject)) => venue::fee_rates(&self.bench.ledger, subject, &self.names, &mut self.out),
             Some(("reports", account)) => capture::reports(&self.bench.ledger, account, &self.names, &mut self.out),
             Some((what, name)) => return self.question_of_production(what, name),

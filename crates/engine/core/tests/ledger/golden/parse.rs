@@ -366,6 +366,8 @@ impl<'a, 'n> Parser<'a, 'n> {
                 "activation" => terms.push(OrderTerm::Activation(Price(self.decimal("a price", places)?))),
                 "session" => terms.push(OrderTerm::Session(SessionId(self.decimal("a session", 0)?))),
                 "short" => terms.push(OrderTerm::ShortSale(true)),
+                "deadline" => terms.push(OrderTerm::Deadline(self.seconds()?)),
+                "kept" => terms.push(OrderTerm::KeptOnDisconnect(true)),
                 "lease" => terms.push(OrderTerm::Lease(self.lease()?)),
                 "then" => terms.push(OrderTerm::StopLeg(self.pricing(known)?)),
                 "buys" => purchase = Some(self.known_purchase()?.0),
@@ -438,7 +440,7 @@ fn phase(word: &str) -> Result<Phase> {
     }
 }
 
-fn prevention(word: &str) -> Result<SelfTradePrevention> {
+pub fn prevention(word: &str) -> Result<SelfTradePrevention> {
     match word {
         "newest" => Ok(SelfTradePrevention::CancelNewest),
         "oldest" => Ok(SelfTradePrevention::CancelOldest),

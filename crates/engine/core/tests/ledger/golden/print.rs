@@ -164,6 +164,8 @@ impl Printer<'_> {
                     OrderTerm::Activation(price) => format!("activates at {}", decimal(price.0.into(), scale)),
                     OrderTerm::Protection(rate) => format!("is protected by {}%", decimal((*rate).into(), 4)),
                     OrderTerm::ShortSale(_) => "is a short sale".to_owned(),
+                    OrderTerm::Deadline(at) => format!("has the deadline {}", super::venue::time(*at)),
+                    OrderTerm::KeptOnDisconnect(_) => "is kept on disconnect".to_owned(),
                     OrderTerm::Lease(lease) => format!("under {}", super::venue::lease_name(*lease)),
                     OrderTerm::Session(session) => format!("in session {session}"),
                     OrderTerm::StopLeg(leg) => {
@@ -212,6 +214,7 @@ impl Printer<'_> {
                 .or_else(|| gateway::event(other))
                 .or_else(|| accounting::event(other, self.names))
                 .or_else(|| venue::event(other, self.names))
+                .or_else(|| super::quotes::event(other, self.names))
                 .or_else(|| capture::event(other, self.names))
                 .or_else(|| inventory::event(other, self.names))
                 .unwrap_or_else(|| production::event(other, self.names)),

@@ -38,6 +38,8 @@ impl Parser<'_, '_> {
             "edit-hours" => self.edit_hours(),
             "amend" => self.amend_order(),
             "cancel-session-after" => self.session_timer(),
+            "quote" => self.mass_quote(),
+            "protect" => self.quote_protection(),
             _ => return None,
         })
     }
@@ -63,6 +65,7 @@ impl Parser<'_, '_> {
             quantity_max: self.number_after("max", base.scale)?.map(Quantity),
             notional_max: self.number_after("notional", quote.scale)?.map(|amount| Amount(amount as i64)),
             unit_fees: self.unit_fees(quote.scale)?,
+            notional_min: self.number_after("least-notional", quote.scale)?.map(|amount| Amount(amount as i64)),
         })))
     }
 

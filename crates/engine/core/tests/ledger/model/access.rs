@@ -244,6 +244,10 @@ impl Model {
             Body::SetFeeTier(it) => operator(it.market.map_or(Everything, Market)),
             Body::AssignFeeTier(it) => operator(Account(it.account)),
             Body::ReportTrade(it) => self.missing_for_report(it),
+            Body::MassQuote(it) => {
+                trader(Account(it.account)).or(it.quoted_markets().find_map(|market| trader(Market(market))))
+            }
+            Body::SetQuoteProtection(it) => trader(Account(it.account)),
             Body::ConfirmTrade(it) => trader(Account(it.account)),
             Body::WithdrawTrade(it) if it.account != AccountId(0) => trader(Account(it.account)),
             Body::WithdrawTrade(it) => self.missing_for_trade(self.reports.get(&it.report).map(|it| it.terms)),

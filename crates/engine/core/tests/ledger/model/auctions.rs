@@ -208,6 +208,7 @@ impl Model {
         } else if taker.open > 0 {
             self.rest(taker, events);
         }
+        self.protect_quotes(None, events);
     }
 
     pub(super) fn reference_price(&self, market: MarketId) -> Option<Price> {

@@ -1,7 +1,7 @@
 //! Models replaces and cancels of open orders.
 
 use counterfoil_core::Rejection;
-use counterfoil_core::command::{AmendOrder, CancelAllAfter, MassCancel, Pricing};
+use counterfoil_core::command::{AmendOrder, CancelAllAfter, MassCancel, OrderRef, Pricing};
 use counterfoil_core::event::{CancelAllSet, EventBody, MassCancelled, OrderReplaced, SessionTimerSet};
 use counterfoil_core::types::{SessionId, Side};
 
@@ -125,6 +125,24 @@ impl Model {
         events
     }
 
+    pub(super) fn find_order(&self, account: AccountId, named: OrderRef) -> Option<&Order> {
+        self.orders.iter().find(|order| {
+            order.new.account == account
+                && match named {
+                    OrderRef::OrderId(id) => order.id == id,
+                    OrderRef::ClientOrderId(id) => order.client_id == id && !self.quoting.orders.contains(&order.id),
+                }
+        })
+    }
+
+    pub(super) fn not_open(&self, account: AccountId, named: OrderRef) -> Vec<Rejection> {
+        match self.find_order(account, named) {
+            Some(_) => Vec::new(),
+            // The core cannot always tell whether an order with this id once existed.
+            None => vec![Rejection::UnknownOrder, Rejection::OrderNotOpen],
+        }
+    }
+
     pub(super) fn cancel_all_after(&mut self, set: &CancelAllAfter) -> Vec<EventBody> {
         let CancelAllAfter { account, seconds } = *set;
         let at = (seconds > 0).then(|| after(self.time, seconds));
@@ -150,8 +168,11 @@ impl Model {
 
     pub(super) fn end_session(&mut self, account: AccountId, session: SessionId) -> Vec<EventBody> {
         let mut events = Vec::new();
-        let is_covered =
-            |it: &Order| it.new.account == account && (session == SessionId(0) || it.session == Some(session));
+        let kept = self.kept_on_disconnect.clone();
+        let is_covered = |it: &Order| {
+            let is_in_session = session == SessionId(0) || it.session == Some(session);
+            it.new.account == account && is_in_session && !kept.contains(&it.id)
+        };
         let count = self.cancel_all(is_covered, CancelReason::NotCalledAgain, &mut events);
         events.push(EventBody::MassCancelled(MassCancelled { account, market: None, side: None, count }));
         events.push(self.set_session_timer(account, session, 0));

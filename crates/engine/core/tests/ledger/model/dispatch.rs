@@ -44,12 +44,8 @@ impl Model {
             Body::ConfirmTrade(confirm) => self.check_confirm(confirm, &mut rejections),
             Body::WithdrawTrade(withdraw) => self.check_withdraw(withdraw, &mut rejections),
             Body::CancelTrade(cancel) => self.check_cancel_trade(cancel, &mut rejections),
-            Body::SetTradingLimits(set) => {
-                self.check_known(set.account, &mut rejections);
-                rejections.extend(
-                    self.assets.iter().all(|asset| asset.asset != set.asset).then_some(Rejection::UnknownAsset),
-                );
-            }
+            Body::SetTradingLimits(set) => self.check_account_and_asset(set.account, set.asset, &mut rejections),
+            Body::SetQuoteProtection(set) => self.check_account_and_asset(set.account, set.asset, &mut rejections),
             Body::Transfer(transfer) => self.check_transfer(transfer, &mut rejections),
             Body::ReverseTransfer(reverse) => self.check_reverse(reverse, &mut rejections),
             Body::PostPending(post) => self.check_post(post, &mut rejections),
@@ -61,6 +57,7 @@ impl Model {
                 self.check_new_order(&buy.order, &mut rejections);
             }
             Body::AmendOrder(amend) => self.check_amend(amend, &mut rejections),
+            Body::MassQuote(request) => self.check_mass_quote(request, &mut rejections),
             Body::CancelOrder(cancel) => {
                 self.check_known(cancel.account, &mut rejections);
                 rejections.extend(self.not_open(cancel.account, cancel.order));
@@ -137,6 +134,8 @@ impl Model {
             Body::EnterOrder(enter) => self.enter_with_terms(command.id, enter),
             Body::BuyPurchase(buy) => self.enter(command.id, &buy.order, Some(buy.purchase)),
             Body::AmendOrder(amend) => self.amend(amend),
+            Body::MassQuote(request) => self.mass_quote(command.id, request),
+            Body::SetQuoteProtection(set) => self.set_quote_protection(set),
             Body::CancelOrder(cancel) => {
                 let mut events = Vec::new();
                 let id = self.find_order(cancel.account, cancel.order).expect("checked").id;

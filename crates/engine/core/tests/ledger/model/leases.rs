@@ -5,8 +5,8 @@ use counterfoil_core::command::CancelSessionAfter;
 use counterfoil_core::event::{EventBody, MassCancelled, SessionTimerSet};
 use counterfoil_core::types::{AccountId, CancelReason, LeaseId, PrincipalId, SessionId, Timestamp};
 
-use super::Model;
 use super::trading::Order;
+use super::{Due, Model};
 
 const SECOND: u64 = 1_000_000_000;
 
@@ -30,6 +30,10 @@ impl Lease {
     fn stands_for(&self, account: AccountId, session: SessionId) -> bool {
         let is_private = !self.id.is_anonymous() && self.session == SessionId(0);
         (self.account, self.session) == (account, session) && !self.is_disabled && !is_private
+    }
+
+    fn is_stale(&self, now: Timestamp, level: u32) -> bool {
+        level >= 5 && now.0 > self.ends_at.0 + 10 * SECOND
     }
 
     fn event(&self, at: Option<Timestamp>) -> EventBody {
@@ -110,16 +114,22 @@ impl Model {
     /// Returns the event for the next lease that an election has not yet extended. Level 4 waits for the lease's end.
     pub(super) fn extend_next_lease(&mut self) -> Option<EventBody> {
         let waiting = self.leases.iter_mut().filter(|it| it.elections < self.elections && !it.is_disabled);
+        let waiting = waiting.filter(|it| !it.is_stale(self.time, self.level));
         let lease = waiting.min_by_key(|it| (it.account, it.id)).filter(|_| self.level >= 5)?;
         lease.elections = self.elections;
         lease.ends_at = lease.ends_at.max(Timestamp(self.time.0 + lease.seconds.min(10) * SECOND - 1));
         Some(lease.event(Some(lease.ends_at)))
     }
 
+    pub(super) fn next_stale_lease(&self) -> Option<(Timestamp, Due)> {
+        let stale = self.leases.iter().filter(|it| it.is_stale(self.time, self.level));
+        stale.map(|it| (it.ends_at, Due::Lease(it.account, it.id))).min()
+    }
+
     pub(super) fn lease_due(&mut self, account: AccountId, id: LeaseId) -> Vec<EventBody> {
         let lease = self.leases.remove(self.lease(account, id).expect("the lease is due"));
         let is_excused = lease.elections < self.elections || (self.follows_stall && !lease.is_extended);
-        if !lease.is_disabled && is_excused {
+        if !lease.is_disabled && is_excused && !lease.is_stale(self.time, self.level) {
             let ends_at = Timestamp(self.time.0 + lease.seconds.min(10) * SECOND);
             return vec![self.add_lease(Lease { ends_at, elections: self.elections, is_extended: true, ..lease })];
         }
@@ -133,11 +143,12 @@ impl Model {
         } else if !lease.is_disabled {
             let others: Vec<_> = self.leases.iter().filter(|it| it.account == account).map(|it| Some(it.id)).collect();
             let clears_session = is_last && lease.stands_for(account, lease.session);
-            let leases = self.leases.clone();
+            let (leases, kept) = (self.leases.clone(), self.kept_on_disconnect.clone());
             let is_covered = |session| leases.iter().any(|it| it.stands_for(account, session));
             let is_in_session = |it: &Order| {
                 (lease.session == SessionId(0) || it.session == Some(lease.session))
                     && !it.session.is_some_and(is_covered)
+                    && !kept.contains(&it.id)
             };
             let is_cancelled = |it: &Order| {
                 it.new.account == account

@@ -189,6 +189,7 @@ impl Model {
         let new = amended(terms, amend);
         let old = std::mem::replace(terms, new.clone());
         self.unit_fees.extend(amend.unit_fees.map(|fees| (amend.market, fees)));
+        self.minimum_notionals.extend(amend.notional_min.map(|minimum| (amend.market, minimum)));
         let mut events = vec![EventBody::MarketAmended(Box::new(amend.clone()))];
         // An order's fills are rounded together, so a partly filled order cannot change to another kind of rounding.
         let changes_rounding = self.rounds(&old) != self.rounds(&new);

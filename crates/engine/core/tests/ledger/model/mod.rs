@@ -44,6 +44,7 @@ mod origins;
 mod phases;
 mod planning;
 mod protection;
+mod quotes;
 mod releases;
 mod replan;
 mod resolution;
@@ -62,8 +63,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{
     Command, CommandKey, CreateAsset, CreateMarket, DefineBom, DefineItem, DefinePlant, FeeSchedule, LotResolution,
-    MassCancel, OrderRef, PolicyKey, PriceBands, SetCalendar, StockPolicy, Substitute, Supplier, SupplierPrice,
-    TradingLimits, Transfer, TransferMode, UnitFees,
+    MassCancel, PolicyKey, PriceBands, SetCalendar, StockPolicy, Substitute, Supplier, SupplierPrice, TradingLimits,
+    Transfer, TransferMode, UnitFees,
 };
 use counterfoil_core::event::{EventBody, FeatureLevelRaised, LegChange, SettledTrade, TradeReport};
 use counterfoil_core::production::records::{LotTerms, Purchase, PurchaseTerms};
@@ -149,10 +150,14 @@ pub struct Model {
     /// The rates of each fee tier, for one market or for all.
     pub tiers: BTreeMap<(Code, Option<MarketId>), FeeSchedule>,
     pub unit_fees: BTreeMap<MarketId, UnitFees>,
+    pub minimum_notionals: BTreeMap<MarketId, Amount>,
+    /// Every order that was entered as exempt from cancel on disconnect.
+    pub kept_on_disconnect: BTreeSet<OrderId>,
     pub groups: BTreeMap<AccountId, Code>,
     pub assigned_tiers: BTreeMap<AccountId, Code>,
     pub session_timers: BTreeMap<(AccountId, SessionId), Timestamp>,
     pub leases: Vec<leases::Lease>,
+    pub quoting: quotes::Quoting,
     pub gateway_sessions: BTreeMap<(PrincipalId, String), gateways::Session>,
     /// The sequence of the last accepted command with each gateway key.
     pub gateway_keys: BTreeMap<(PrincipalId, CommandId), u64>,
@@ -271,11 +276,12 @@ impl Model {
         self.time = self.time.max(time);
         self.date = Day::of(self.time);
         let mut records = Vec::new();
+        self.quoting.rejections.clear();
         while let Some(extended) = self.extend_next_lease() {
             self.sequence += 1;
             records.push(vec![extended]);
         }
-        while let Some((at, due)) = self.next_due().filter(|(at, _)| *at <= self.time) {
+        while let Some((at, due)) = self.next_stale_lease().or(self.next_due()).filter(|(at, _)| *at <= self.time) {
             let mut events = Vec::new();
             match due {
                 Due::Phase(market) => self.change_as_scheduled(market, at, &mut events),
@@ -503,6 +509,11 @@ impl Model {
 
     fn check_known(&self, account: AccountId, rejections: &mut Vec<Rejection>) {
         rejections.extend((!self.accounts.contains_key(&account)).then_some(Rejection::UnknownAccount));
+    }
+
+    fn check_account_and_asset(&self, account: AccountId, asset: AssetId, rejections: &mut Vec<Rejection>) {
+        self.check_known(account, rejections);
+        rejections.extend(self.assets.iter().all(|it| it.asset != asset).then_some(Rejection::UnknownAsset));
     }
 
     fn check_active(&self, account: AccountId, rejections: &mut Vec<Rejection>) {

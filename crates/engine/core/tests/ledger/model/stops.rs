@@ -108,6 +108,7 @@ impl Model {
         let (mut stops, display) = ([terms.stop, terms.trail, terms.activation].into_iter().flatten(), terms.display);
         let has_ended = terms.lease.is_some_and(|id| self.lease(enter.order.account, id).is_none());
         rejections.extend(has_ended.then_some(Rejection::LeaseEnded));
+        rejections.extend(terms.deadline.filter(|at| self.time > *at).map(|_| Rejection::DeadlinePassed));
         let new = self.with_protection(enter);
         rejections.extend(new.is_none().then_some(Rejection::NoMarketPrice));
         self.check_order(new.as_ref().unwrap_or(&enter.order), terms, rejections);
@@ -124,6 +125,7 @@ impl Model {
             Order { terms, display, session: terms.session, activation: terms.activation, ..self.draft(id, &new) };
         let NewOrder { account, market, .. } = enter.order;
         order.lease = terms.lease;
+        self.kept_on_disconnect.extend(terms.is_kept_on_disconnect.then_some(order.id));
         if let Some(lease) = self.leases.iter_mut().find(|it| (it.account, Some(it.id)) == (account, terms.lease)) {
             lease.superseded_at = None;
         }

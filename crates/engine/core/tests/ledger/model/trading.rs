@@ -11,9 +11,7 @@ use counterfoil_core::types::{
 use counterfoil_testkit::fees::{self, Fill, Payer};
 
 use super::icebergs::{displayed, lose_hidden};
-use super::{
-    AccountId, Amount, AssetId, CancelReason, CommandId, MarketId, Model, OrderId, OrderRef, Quantity, Sequence,
-};
+use super::{Amount, AssetId, CancelReason, CommandId, MarketId, Model, OrderId, Quantity, Sequence};
 
 /// An open order.
 #[derive(Debug, Clone)]
@@ -189,6 +187,7 @@ impl Model {
         if quantity > market.quantity_max && old.is_none_or(|old| quantity > old.0) {
             rejections.push(Rejection::QuantityAboveMax);
         }
+        let mut valued = pricing;
         if let Some(price) = pricing.limit() {
             if !price.0.is_multiple_of(market.tick.0) {
                 rejections.push(Rejection::PriceNotOnTick);
@@ -196,7 +195,9 @@ impl Model {
             // A market sell is valued at the price that it can expect.
             let is_market_sell = order.new.side == Side::Sell && matches!(pricing, Pricing::MarketToPrice(_));
             let expected = self.best_bid(market.market).max(self.expected_stop_price(order)).filter(|_| is_market_sell);
-            if i128::from(expected.map_or(price, |it| it.max(price)).0) * i128::from(quantity.0) < unit {
+            let expected = expected.map_or(price, |it| it.max(price));
+            valued = Pricing::Limit(expected);
+            if i128::from(expected.0) * i128::from(quantity.0) < unit {
                 rejections.push(Rejection::NotionalBelowUnit);
             }
         }
@@ -208,6 +209,10 @@ impl Model {
         };
         if size((quantity, pricing)) > old.map_or(0, size).max(market.notional_max.0.into()) {
             rejections.push(Rejection::NotionalAboveMax);
+        }
+        let minimum = self.minimum_notionals.get(&market.market).map_or(0, |minimum| minimum.0.into());
+        if size((quantity, valued)) < minimum && old.is_none_or(|old| quantity > old.0 || pricing != old.1) {
+            rejections.push(Rejection::NotionalBelowMin);
         }
     }
 
@@ -330,6 +335,7 @@ impl Model {
                 self.cancel(maker.id, CancelReason::PositionLimit, events);
             } else {
                 self.trade(order, maker.id, quantity, price, events);
+                self.protect_quotes(Some(order), events);
             }
         }
         if order.open == 0 {
@@ -574,24 +580,6 @@ impl Model {
             self.orders.push(maker);
         } else if maker.open > 0 {
             self.rest(maker, events);
-        }
-    }
-
-    pub(super) fn find_order(&self, account: AccountId, named: OrderRef) -> Option<&Order> {
-        self.orders.iter().find(|order| {
-            order.new.account == account
-                && match named {
-                    OrderRef::OrderId(id) => order.id == id,
-                    OrderRef::ClientOrderId(id) => order.client_id == id,
-                }
-        })
-    }
-
-    pub(super) fn not_open(&self, account: AccountId, named: OrderRef) -> Vec<Rejection> {
-        match self.find_order(account, named) {
-            Some(_) => Vec::new(),
-            // The core cannot always tell whether an order with this id once existed.
-            None => vec![Rejection::UnknownOrder, Rejection::OrderNotOpen],
         }
     }
 }

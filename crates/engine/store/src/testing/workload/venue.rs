@@ -4,13 +4,14 @@ use super::{ISSUER, MONEY, SHARE, code, plain};
 use counterfoil_core::command::{
     AmendMarket, AmendOrder, AssignFeeTier, AssignSelfTradeGroup, AuctionRules, Body, CancelMarketOrders,
     CancelSessionAfter, CancelTrade, Command, ConfirmTrade, Correction, CreateMarket, DelistMarket,
-    EditTradingCalendar, EnterOrder, FeeRates, GatewayAction, NewOrder, OrderRef, OrderTerm, PhaseChange, PriceBands,
-    ReportTrade, SetAuctionRules, SetFeeTier, SetMarketPhase, SetPriceBands, SetReferencePrice, SetTradingHours,
-    SuspendMarket, TradingCalendar, TradingPeriod, UpdateGatewaySession, WithdrawTrade,
+    EditTradingCalendar, EnterOrder, FeeRates, GatewayAction, MassQuote, NewOrder, OrderRef, OrderTerm, PhaseChange,
+    PriceBands, Quote, QuoteSide, ReportTrade, SetAuctionRules, SetFeeTier, SetMarketPhase, SetPriceBands,
+    SetQuoteProtection, SetReferencePrice, SetTradingHours, SuspendMarket, TradingCalendar, TradingPeriod,
+    UpdateGatewaySession, WithdrawTrade,
 };
 use counterfoil_core::types::{
-    AccountId, Amount, CommandId, FeeRate, MarketId, OwnerId, Phase, Price, Quantity, Sequence, SessionId, Side, Text,
-    Timestamp,
+    AccountId, Amount, CommandId, FeeRate, MarketId, OwnerId, Phase, Price, Quantity, SelfTradePrevention, Sequence,
+    SessionId, Side, Text, Timestamp,
 };
 
 const MARKET: MarketId = MarketId(901);
@@ -33,7 +34,7 @@ pub fn venue(last: Sequence) -> Vec<Command> {
     let number = |(body, number): (Body, u128)| plain(FIRST_ID + number, body);
     let mut commands: Vec<Command> = capture(last).into_iter().zip(1..).map(number).collect();
     commands.push(plain(id.0, Body::EnterOrder(Box::new(stop))));
-    let rest = amend.into_iter().chain(terms()).chain(auction()).zip(commands.len() as u128..);
+    let rest = amend.into_iter().chain(terms()).chain(quotes()).chain(auction()).zip(commands.len() as u128..);
     commands.extend(rest.map(number));
     commands
 }
@@ -91,6 +92,29 @@ fn terms() -> Vec<Body> {
         }),
         Body::SuspendMarket(SuspendMarket { market, suspended: true }),
         Body::SuspendMarket(SuspendMarket { market, suspended: false }),
+    ]
+}
+
+/// Sets a quote, and fills it beyond its protection.
+fn quotes() -> Vec<Body> {
+    let (traded_max, net_max) = (Amount(1), Amount(0));
+    let limits = SetQuoteProtection { account: BUYER, asset: SHARE, window_ms: 1, traded_max, net_max, block_ms: 0 };
+    let bid = QuoteSide { price: Price(100), quantity: Quantity(2) };
+    let quotes = MassQuote {
+        account: BUYER,
+        quotes: vec![Quote { market: MARKET, bid: Some(bid), ask: None }],
+        post_only: false,
+        self_trade_prevention: SelfTradePrevention::CancelNewest,
+        cancel_others: false,
+        reset_protection: false,
+        session: None,
+        lease: None,
+        deadline: None,
+    };
+    vec![
+        Body::SetQuoteProtection(Box::new(limits)),
+        Body::MassQuote(Box::new(quotes)),
+        Body::NewOrder(NewOrder::limit(SELLER, MARKET, Side::Sell, Quantity(1), bid.price)),
     ]
 }
 
