@@ -2,27 +2,13 @@
 
 import itertools
 import random
-import signal
 import time
 from concurrent.futures import ThreadPoolExecutor
 from decimal import Decimal
 
-from cluster import NODES
 from venue import ISSUER, Market, list_all
 
 ACCEPTED, CANCELLED_ALL = "0", "4"
-
-
-def fail_leaders(cluster, seconds):
-    """Kills and pauses the leader in turns, at least once each."""
-    end = time.monotonic() + seconds
-    for turn in itertools.takewhile(lambda turn: turn < 2 or time.monotonic() < end, itertools.count()):
-        time.sleep(1)
-        leader, is_killed = cluster.leader(), turn % 2 == 0
-        cluster.kill(leader) if is_killed else cluster.nodes[leader].send_signal(signal.SIGSTOP)
-        cluster.leader(leader % NODES + 1, excluded=leader)
-        cluster.start(leader) if is_killed else cluster.nodes[leader].send_signal(signal.SIGCONT)
-    return turn + 1
 
 
 def fund(cluster, markets, accounts):
@@ -50,7 +36,7 @@ def test_quotes_through_failovers(pytestconfig, cluster, start_gateway, start_en
     maker, taker = (engine.sessions[name] for name in accounts)
 
     with ThreadPoolExecutor() as pool:
-        failures = pool.submit(fail_leaders, cluster, pytestconfig.getoption("seconds"))
+        failures = pool.submit(cluster.fail_leaders, pytestconfig.getoption("seconds"))
         for turn in itertools.takewhile(lambda _: not failures.done(), itertools.count()):
             maker.send("i", mass_quote(turn, markets, generator))
             engine.wait_until(lambda turn=turn: ("b", str(turn)) in maker.responses, "an acknowledgement")

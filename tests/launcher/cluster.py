@@ -269,6 +269,18 @@ class Cluster(ClusterApi):
         """Crashes the given nodes, or all."""
         self._end(signal.SIGKILL, nodes)
 
+    def fail_leaders(self, seconds: float) -> int:
+        """Kills and pauses the leader in turns, at least once each, until the time is up. Returns the number of failures."""
+        end, failures = time.monotonic() + seconds, 0
+        while failures < 2 or time.monotonic() < end:
+            time.sleep(2)
+            leader, is_killed = self.leader(), failures % 2 == 0
+            self.kill(leader) if is_killed else self.nodes[leader].send_signal(signal.SIGSTOP)
+            self.leader(leader % len(self.members) + 1, excluded=leader)
+            self.start(leader) if is_killed else self.nodes[leader].send_signal(signal.SIGCONT)
+            failures += 1
+        return failures
+
     def _end(self, how: signal.Signals, nodes: Sequence[int]) -> None:
         processes = [self.nodes.pop(node) for node in nodes or list(self.nodes)]
         for process in processes:

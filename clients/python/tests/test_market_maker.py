@@ -14,7 +14,7 @@ from decimal import Decimal
 from pathlib import Path
 
 import pytest
-from cluster import NODES, Cluster
+from cluster import Cluster
 
 from counterfoil import Client
 from counterfoil import messages as m
@@ -46,19 +46,6 @@ def create_markets(client: Client) -> None:
         client.execute(market)
     for account_id, asset_id in itertools.product((MAKER, TAKER), (USD, *MARKETS)):
         client.execute(m.Transfer(debit_account_id=ISSUER, credit_account_id=account_id, asset_id=asset_id, amount=10**9))
-
-
-def fail_leaders(cluster: Cluster) -> int:
-    """Kills and pauses the leader in turns, at least once each. Returns the number of failures."""
-    end, failures = time.monotonic() + SECONDS, 0
-    while failures < 2 or time.monotonic() < end:
-        time.sleep(2)
-        leader, is_killed = cluster.leader(), failures % 2 == 0
-        cluster.kill(leader) if is_killed else cluster.nodes[leader].send_signal(signal.SIGSTOP)
-        cluster.leader(leader % NODES + 1, excluded=leader)
-        cluster.start(leader) if is_killed else cluster.nodes[leader].send_signal(signal.SIGCONT)
-        failures += 1
-    return failures
 
 
 def take_quotes(client: Client, failures: Future[int]) -> None:
@@ -93,7 +80,7 @@ def test_quotes_through_failovers(binary: str, tmp_path: Path) -> None:
             maker = subprocess.Popen([*command, *(f"S{number}/USD" for number in MARKETS)], stdout=output)
             try:
                 with ThreadPoolExecutor() as pool:
-                    failures = pool.submit(fail_leaders, cluster)
+                    failures = pool.submit(cluster.fail_leaders, SECONDS)
                     take_quotes(client, failures)
                 trigger_protection(client)
                 fills = list(client.list_fills(account_id=MAKER))
