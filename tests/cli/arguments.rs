@@ -152,15 +152,17 @@ fn bench_reports_why_its_cluster_cannot_start() {
     let taken = std::net::TcpListener::bind(("127.0.0.1", 17_401));
     let dir = tempfile::tempdir().expect("a temporary directory");
     let parent = dir.path().to_str().expect("a UTF-8 path");
-    // This node's last words are its address.
+    // This node's last words are its address, and a key with a default that an older build would not know.
     let node = format!("{parent}/node");
-    std::fs::write(&node, "#!/bin/sh\ngrep '^client_listen' \"$3\" >&2\nexit 3\n").expect("written");
+    std::fs::write(&node, "#!/bin/sh\ngrep -e '^client_listen' -e '^anonymous_principal' \"$3\" >&2\nexit 3\n")
+        .expect("written");
     std::fs::set_permissions(&node, std::os::unix::fs::PermissionsExt::from_mode(0o755)).expect("executable");
     let output = counterfoil(&["bench", "--spawn", "--spawn-in", parent, "--spawn-binary", &node, "--seconds", "1"]);
     drop(taken);
     let printed = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.code() == Some(1) && printed.contains("client_listen"), "{printed}");
     assert!([":17401", ":17402", ":17403"].iter().all(|port| !printed.contains(port)), "{printed}");
+    assert!(!printed.contains("anonymous_principal"), "{printed}");
 
     let dir = tempfile::tempdir().expect("a temporary directory");
     let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_counterfoil"));

@@ -36,7 +36,7 @@ impl TempCluster {
         let mut shifted = (0..PORT_RANGES).map(|range| Layout { client_port: PORT + range * NODES, ..layout.clone() });
         // If no range is free, starting the nodes reports a port that is in use.
         let layout = shifted.find(Layout::has_free_ports).unwrap_or(layout);
-        layout.prepare()?;
+        layout.prepare_for_any_build()?;
         let nodes = match program {
             Some(program) => Nodes::start_of(program.to_owned(), layout.clone(), quiet)?,
             None => Nodes::start(layout.clone(), quiet)?,

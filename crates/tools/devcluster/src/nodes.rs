@@ -188,6 +188,16 @@ impl Layout {
     /// Writes the missing configuration files. Existing files are kept, so that users can edit them. Fails if the
     /// directory holds a cluster with different nodes, ports or security.
     pub fn prepare(&self) -> Result<(), ClusterError> {
+        self.prepare_as(Config::to_toml)
+    }
+
+    /// Like [`Self::prepare`], but writes only the keys that differ from their defaults, so that an older build can read
+    /// the files and keeps its own defaults.
+    pub fn prepare_for_any_build(&self) -> Result<(), ClusterError> {
+        self.prepare_as(Config::changes_to_toml)
+    }
+
+    fn prepare_as(&self, to_toml: fn(&Config) -> String) -> Result<(), ClusterError> {
         let at = |path: &Path| {
             let path = path.to_owned();
             move |source| ClusterError::File { path, source }
@@ -205,7 +215,7 @@ impl Layout {
         for id in 1..=self.nodes {
             let (path, config) = (self.config_file(id), self.config(id));
             if !path.exists() {
-                std::fs::write(&path, for_shared_machine(config).to_toml()).map_err(at(&path))?;
+                std::fs::write(&path, to_toml(&for_shared_machine(config))).map_err(at(&path))?;
                 continue;
             }
             let existing = Config::load(Some(&path), [], &[])?;
