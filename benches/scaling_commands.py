@@ -111,6 +111,7 @@ CASES: dict[str, Case] = {
     "AddToken": state.token(CLERK)[1],
     "RemoveToken": lambda node: {"token_id": node.run(state.token(CLERK)).id},
     "SuspendPrincipal": suspension,
+    "SetRateLimits": {"principal": CLERK, "limits": {"reads_per_second": 0}},
     "SetAccess": {"enabled": True},
     "UpdateGatewaySession": lambda node: {
         "name": node.new_name(),

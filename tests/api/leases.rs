@@ -133,6 +133,39 @@ async fn a_mistaken_registration_leaves_orders_protected() {
     cluster.stop().await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn an_idle_connection_keeps_its_lease_without_events() {
+    let cluster = TestCluster::exchange().await;
+    let node = cluster.only();
+    let client = Client::new(&[&node.endpoint], ClientOptions::default()).expect("a client");
+    let timers = async || {
+        let request = pb::GetCancelTimersRequest { account_id: BOB, ..Default::default() };
+        client.get_cancel_timers(request).await.expect("the timers")
+    };
+    // Two connections share the lease, and it outlives the first.
+    let (mut first, mut second) = (TestSession::open(node).await, TestSession::open(node).await);
+    send(&mut first, vec![register(7, 3), place(1)]).await;
+    send(&mut second, vec![register(7, 3)]).await;
+    drop(first);
+    // A stall of the machine makes the lease lapse, and the session then renews it with a command.
+    let quiet_period = async {
+        loop {
+            let before = timers().await;
+            sleep(Duration::from_secs(4)).await;
+            let after = timers().await;
+            if before.position.map(|it| it.sequence) == after.position.map(|it| it.sequence) {
+                assert!(after.sessions[0].held && after.sessions[0].cancel_at > before.sessions[0].cancel_at);
+                break;
+            }
+        }
+    };
+    timeout(TIMEOUT, quiet_period).await.expect("four seconds without an event");
+    assert_eq!(open_orders(node, BOB).await, [1]);
+    drop(second);
+    wait_for_orders(node, BOB, &[]).await;
+    cluster.stop().await;
+}
+
 /// Starts a proxy for one connection, which relays nothing while `frozen` is true.
 async fn pausing_proxy(node: &str, frozen: &watch::Sender<bool>) -> String {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.expect("a free port");

@@ -1,10 +1,12 @@
 //! Fills, positions, market data and statements after reported, cancelled and corrected trades.
 
 use std::sync::Mutex;
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use counterfoil::config::Config;
+use counterfoil::core::types::Day;
 use counterfoil::node::Node;
+use counterfoil::proto::convert::accounting::date_text;
 use counterfoil::proto::v1 as pb;
 use pb::command::Body;
 use pb::trading_service_client::TradingServiceClient;
@@ -199,5 +201,106 @@ async fn book_and_trade_streams_follow_cancellations_and_corrections() {
         }
     }
     assert_eq!(last_prices, [1_000, 2_000, 9_000, 9_000, 2_000, 1_200]);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn fills_add_up_to_what_was_paid_under_a_minimum_fee() {
+    let cluster = TestCluster::exchange().await;
+    let node = cluster.only();
+    let unit_fees = Some(pb::UnitFees { minimum: 100, ..Default::default() });
+    node.accept(command(Body::AmendMarket(pb::AmendMarket { market_id: MARKET, unit_fees, ..Default::default() })))
+        .await;
+    for _ in 0..2 {
+        node.accept(sell(ANN, 10, 1_000)).await;
+    }
+    node.accept(buy(BOB, 20, 1_000)).await;
+    let standing = async |market_id| -> Vec<_> {
+        let request = pb::ListFillsRequest { account_id: BOB, market_id, ..Default::default() };
+        let fills = listed!(trading(node), list_fills, fills, request.clone());
+        let standing = fills.iter().filter(|it| !it.cancelled);
+        standing.map(|it| (it.quantity, it.fee, it.fee_adjustment, it.adjusts_trade_id)).collect()
+    };
+    // Each fill's own fee is 10.
+    assert_eq!(standing(0).await, [(10, 100, Some(90), 0), (10, 0, Some(-10), 0)]);
+    let [first, second] = fills(node, BOB, (0, 0)).await.iter().map(|it| it.trade_id).collect::<Vec<_>>()[..] else {
+        panic!("two fills")
+    };
+    node.accept(cancel(first)).await;
+    for market_id in [0, MARKET] {
+        assert_eq!(standing(market_id).await, [(10, 0, Some(-10), 0), (0, 100, Some(100), first)]);
+    }
+    node.accept(cancel(second)).await;
+    assert_eq!(standing(0).await, [(0, 100, Some(100), first), (0, -100, Some(-100), second)]);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn positions_are_converted_to_a_chosen_currency_that_has_a_rate() {
+    const EUR: u32 = 77;
+    let cluster = TestCluster::exchange().await;
+    let node = cluster.only();
+    trade(node, 10, 1_000).await;
+    trade(node, 10, 2_000).await;
+    let euro = pb::CreateAsset { asset_id: EUR, code: "EUR".into(), scale: 2, kind: pb::AssetKind::Currency.into() };
+    node.accept(command(Body::CreateAsset(euro))).await;
+    let converted = async || {
+        let request = pb::ListPositionsRequest { account_id: BOB, currency_asset_id: EUR, ..Default::default() };
+        let position = trading(node).list_positions(request).await?.into_inner().positions[0];
+        Ok::<_, tonic::Status>(position.converted.map(|it| (it.currency_asset_id, it.cost, it.unrealised, it.fees)))
+    };
+    let failure = converted().await.expect_err("no rate");
+    assert!(failure.code() == Code::InvalidArgument && failure.message().contains("USD and EUR"), "{failure}");
+    let market = pb::CreateMarket {
+        market_id: 77,
+        symbol: "EUR/USD".into(),
+        base_asset_id: EUR,
+        quote_asset_id: USD,
+        tick: 1,
+        lot: 100,
+        fee_account_id: FEES,
+        quantity_max: 1_000_000,
+        notional_max: 1_000_000,
+        ..Default::default()
+    };
+    node.accept(command(Body::CreateMarket(market))).await;
+    let rate = pb::SetReferencePrice { market_id: 77, price: 125, ..Default::default() };
+    node.accept(command(Body::SetReferencePrice(rate))).await;
+    assert_eq!(converted().await.expect("a rate"), Some((EUR, 24_000, 8_000, 24)));
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn reports_count_a_trade_on_its_trading_date() {
+    let cluster = TestCluster::exchange().await;
+    let node = cluster.only();
+    // For at least another hour, the date in this zone is not the UTC date.
+    let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("a later time").as_secs();
+    let (zone, offset) = if now / 3_600 % 24 < 11 { ("Etc/GMT+12", -1) } else { ("Etc/GMT-14", 1) };
+    let (today, trading_date) = (Day((now / 86_400) as i32), Day((now / 86_400) as i32 + offset));
+    let periods = vec![pb::TradingPeriod { open_minute: 1, close_minute: 1_439 }];
+    let calendar =
+        pb::TradingCalendar { zone: zone.into(), weekdays: (1..=7).collect(), periods, ..Default::default() };
+    let hours = pb::SetTradingHours { market_id: MARKET, changes: Vec::new(), calendar: Some(calendar) };
+    node.accept(command(Body::SetTradingHours(Box::new(hours)))).await;
+    trade(node, 10, 1_000).await;
+    trade(node, 10, 2_000).await;
+
+    let day = date_text(trading_date);
+    let (from_date, through_date) = (day.clone(), day.clone());
+    let request =
+        pb::GetStatementRequest { account_id: BOB, asset_id: USD, from_date, through_date, ..Default::default() };
+    let statement = accounting::client(&node.channel).get_statement(request).await.expect("a statement").into_inner();
+    let opening = statement.balances[0].opening;
+    assert!(statement.lines.iter().all(|line| line.effective_date == day));
+    let lines: Vec<_> = statement.lines.iter().map(|it| (it.amount, it.balance - opening)).collect();
+    assert_eq!(lines, [(-10_000, -10_000), (-10, -10_010), (-20_000, -30_010), (-20, -30_030)]);
+    for through in [Day(trading_date.0 - 1), trading_date, today] {
+        let request = pb::GetTrialBalanceRequest { through_date: date_text(through), ..Default::default() };
+        let rows =
+            accounting::client(&node.channel).get_trial_balance(request).await.expect("a report").into_inner().rows;
+        let fees = rows.iter().find(|row| row.account_id == FEES).map(|row| row.credit);
+        assert_eq!(fees, (through >= trading_date).then_some(30), "through {through:?}");
+    }
     cluster.stop().await;
 }

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use counterfoil_client::{Client, ClientError, api};
+use counterfoil_client::{Client, ClientError, Session, SessionOptions, api, id_to_bytes, random_id};
 use counterfoil_core::command::{
     Body, BuyPurchase, CancelSessionAfter, Command, CreateMarket, EnterOrder, NewOrder, OrderTerm, Transfer,
     TransferMode,
@@ -37,6 +37,10 @@ const UNCOVERED_ATTEMPTS: usize = 4;
 const ORDER_FUNDS: Amount = Amount(1_000_000);
 /// The probability, in percent, that a request opens two leases of one account.
 const TWO_LEASES_PERCENT: u64 = 5;
+/// The probability, in percent, that a session with cancel on disconnect is opened or dropped before a request.
+const LEASE_SESSION_PERCENT: u64 = 10;
+/// That session's lease.
+const SESSION_LEASE: LeaseId = LeaseId(2);
 /// The probability, in percent, that a request starts a new command mix. Each mix omits many kinds.
 const NEW_MIX_PERCENT: u64 = 20;
 /// The probability, in percent, that accounting commands and text keys are added to a mix. The generator starts to
@@ -55,6 +59,8 @@ struct Workload<'a> {
     random: Rng,
     generator: Generator,
     mirror: Mirror,
+    /// An idle session, for which the leader renews a lease.
+    lease_session: Option<Session>,
 }
 
 /// Sends generated commands to a cluster with node ids in `1..=nodes`, until the workload stops.
@@ -69,7 +75,7 @@ pub async fn run_generated(notes: &SharedState, nodes: u64, seed: u64) -> turmoi
     generator.swarm.batch_max = 1;
     let level = notes.initial_level.load(Ordering::Relaxed);
     let client = client(&(1..=nodes).collect::<Vec<_>>())?;
-    Workload { notes, client, random, generator, mirror: Mirror::new(level) }.run().await?;
+    Workload { notes, client, random, generator, mirror: Mirror::new(level), lease_session: None }.run().await?;
     notes.end();
     Ok(())
 }
@@ -95,6 +101,9 @@ impl Workload<'_> {
             }
             if self.mirror.fold.level >= 4 && self.random.chance(TWO_LEASES_PERCENT) {
                 commands.extend(self.two_leases());
+            }
+            if self.mirror.fold.level >= 4 && self.random.chance(LEASE_SESSION_PERCENT) {
+                self.toggle_lease_session().await;
             }
             if !commands.is_empty() {
                 self.submit(&commands).await?;
@@ -164,9 +173,15 @@ impl Workload<'_> {
     fn two_leases(&mut self) -> Vec<api::Command> {
         let account = AccountId(FIRST_TRADER);
         let mut bodies = Vec::new();
-        for (lease, seconds) in [(LeaseId(1), 1), (LeaseId(2), 3)] {
-            let grant =
-                CancelSessionAfter { account, session: SessionId(0), seconds, lease: Some(lease), renew_only: false };
+        for (lease, seconds) in [(LeaseId(1), 1), (SESSION_LEASE, 3)] {
+            let grant = CancelSessionAfter {
+                account,
+                session: SessionId(0),
+                seconds,
+                lease: Some(lease),
+                renew_only: false,
+                held: false,
+            };
             bodies.push(Body::CancelSessionAfter(grant));
             for (market, ..) in self.mirror.fold.markets.values() {
                 let (funds, order) = funded_bid(account, market);
@@ -175,6 +190,24 @@ impl Workload<'_> {
             }
         }
         self.with_new_ids(bodies)
+    }
+
+    /// Opens or drops a session that holds a lease, which other commands also renew, release and place orders under.
+    async fn toggle_lease_session(&mut self) {
+        if self.lease_session.take().is_some() {
+            return;
+        }
+        let registration = api::CancelSessionAfter {
+            account_id: FIRST_TRADER,
+            seconds: self.random.between(1, 3) as u32,
+            while_connected: true,
+            lease_id: SESSION_LEASE.0,
+            ..Default::default()
+        };
+        let body = Some(api::command::Body::CancelSessionAfter(registration));
+        let mut session = self.client.session(SessionOptions::default());
+        let sent = session.sender.send(vec![api::Command { id: id_to_bytes(random_id()), linked: false, body }]).await;
+        self.lease_session = sent.ok().map(|_| session);
     }
 
     /// Gives each body a new id, and converts it.

@@ -129,3 +129,36 @@ async fn rate_limit_admits_cancellations_until_too_many_have_cancelled_nothing()
     is_limited(cancels(&orders[..1])).await;
     cluster.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_principals_own_limit_applies_to_its_open_session_and_can_be_lifted() {
+    let pki = TestPki::new();
+    let cluster = pki.with_access_control_and(1, |_| {}).await;
+    let node = cluster.only();
+    grant_all_roles(node).await;
+    set_up(node).await;
+    grant(node, "ann", pb::Role::Trader, Over::AccountId(ANN)).await;
+    let limit = async |commands_per_second| {
+        let limits = Some(pb::RateLimits { commands_per_second, reads_per_second: None });
+        node.accept(command(Body::SetRateLimits(pb::SetRateLimits { principal: "ann".into(), limits }))).await;
+    };
+    let pay = || command(Body::Transfer(transfer(ANN, BOB, USD, 1)));
+    let mut ann = CommandServiceClient::new(channel(&pki, "ann", node));
+    let (sender, requests) = futures::channel::mpsc::unbounded();
+    let mut responses = ann.session(requests).await.expect("a session").into_inner();
+    let mut send = async |request_number| {
+        let commands = (0..1_000).map(|_| pay()).collect();
+        sender
+            .unbounded_send(pb::SessionRequest { gateway_owner: 0, request_number, commands })
+            .expect("an open session");
+        responses.message().await.expect("a response").expect("an open session").error.map(|error| error.reason)
+    };
+    assert_eq!([send(1).await, send(2).await], [None, None]);
+    limit(Some(1)).await;
+    assert_eq!([send(3).await, send(4).await], [None, Some("OVERLOADED".into())]);
+    node.accept(pay()).await;
+    limit(None).await;
+    ann.execute(pb::ExecuteRequest { command: Some(pay()) }).await.expect("the limit is lifted");
+    drop((sender, responses));
+    cluster.stop().await;
+}

@@ -439,6 +439,7 @@ pub fn every_command(objects: &Objects) -> Vec<Body> {
         Body::AddToken(pb::AddToken { principal: grantee(), secret_hash: vec![1; 32].into(), ..Default::default() }),
         Body::RemoveToken(pb::RemoveToken { token_id: id(78) }),
         Body::SetKeyWindow(pb::SetKeyWindow { seconds: 0 }),
+        Body::SetRateLimits(pb::SetRateLimits { principal: grantee(), limits: None }),
         Body::ReverseTransfer(pb::ReverseTransfer {
             original_id: id(79),
             transfer: Some(pb::Transfer {

@@ -93,6 +93,7 @@ fn limits(level: u32) -> Log {
         seconds: 5,
         lease: None,
         renew_only: false,
+        held: false,
     };
     script.send((1..=TIMERS).map(timer).map(Body::CancelSessionAfter).collect());
 

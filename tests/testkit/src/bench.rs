@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_core::codec::optional;
-use counterfoil_core::command::{CallerRun, Command, LotResolution, Proposal, ResolvedCommand};
+use counterfoil_core::command::{CallerRun, Command, LeaseLapse, LotResolution, Proposal, ResolvedCommand};
 use counterfoil_core::digest::RecordDigest;
 use counterfoil_core::event::{Effects, Outcome, Record};
 use counterfoil_core::types::{LogIndex, PrincipalId, Stamp, Term, Timestamp};
@@ -40,6 +40,8 @@ pub struct Bench {
     pub elections: u64,
     /// Whether the next [`Self::propose_by`] follows a stall of the leader.
     pub follows_stall: bool,
+    /// The held leases that lapse with the next [`Self::propose_by`].
+    pub lapses: Vec<LeaseLapse>,
     effects: Effects,
     changes: Vec<RecordKey>,
 }
@@ -81,7 +83,9 @@ impl Bench {
         let resolved = self.resolution.take().map(resolve);
         let coarse = std::mem::take(&mut self.coarse);
         let follows_stall = std::mem::take(&mut self.follows_stall);
-        let proposal = Proposal { callers, attached, resolved, coarse, follows_stall, ..Proposal::new(time, commands) };
+        let lapses = std::mem::take(&mut self.lapses);
+        let proposal =
+            Proposal { callers, attached, resolved, coarse, follows_stall, lapses, ..Proposal::new(time, commands) };
         self.apply(self.next_stamp(time), proposal)
     }
 

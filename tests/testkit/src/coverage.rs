@@ -128,6 +128,7 @@ impl Coverage {
                 | EventBody::TokenRemoved(_)
                 | EventBody::AccessSet(_)
                 | EventBody::KeyWindowSet(_)
+                | EventBody::RateLimitsSet(_)
                 | EventBody::RightMissing(_)
                 | EventBody::CommandDenied(_)
                 | EventBody::AuditEntryAdded(_) => self.see(event.body.name()),

@@ -418,6 +418,7 @@ impl Fold {
             | EventBody::TokenRemoved(_)
             | EventBody::AccessSet(_)
             | EventBody::KeyWindowSet(_)
+            | EventBody::RateLimitsSet(_)
             | EventBody::RightMissing(_)
             | EventBody::CommandDenied(_)
             | EventBody::GatewaySessionUpdated(_)

@@ -186,8 +186,10 @@ impl Session {
         let phases = self.fold.schedule.keys().map(|(_, at)| *at).chain(self.fold.reopenings.values().copied());
         let lots = self.fold.production.lot_terms.values().filter(|terms| !terms.expired);
         let lots = lots.filter_map(|terms| terms.expires.map(Day::end));
-        let next =
-            orders.chain(pending).chain(uncalled).chain(phases).chain(lots).chain(self.fold.venue.deadlines()).min();
+        let holds_leases = self.fold.venue.leases.values().any(|lease| lease.is_held);
+        let tick = holds_leases.then(|| Timestamp(self.bench.ledger.time().0 + 1_000_000_000));
+        let timers = self.fold.venue.deadlines().chain(tick);
+        let next = orders.chain(pending).chain(uncalled).chain(phases).chain(lots).chain(timers).min();
         assert!(next.is_none_or(|next| next > self.time), "{next:?} is due at {}", self.time);
         let reported = self.bench.ledger.next_deadline();
         let is_random_end = !self.fold.venue.random_ends.is_empty() && Some(self.time) < reported && reported < next;

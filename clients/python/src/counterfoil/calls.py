@@ -720,6 +720,7 @@ class AsyncCalls:
         at_time: Time = 0,
         consistency: m.Consistency | None = None,
         by_asset: bool = False,
+        currency_asset_id: int | str = 0,
     ) -> Sequence[m.MarketPosition]:
         """Returns an account's position and its profit and loss in each market, now or at a past time."""
         return await self._ask(
@@ -730,6 +731,7 @@ class AsyncCalls:
             at_time=at_time,
             consistency=consistency,
             by_asset=by_asset,
+            currency_asset_id=currency_asset_id,
         )
 
     async def get_trade(self, *, trade_id: int = 0, consistency: m.Consistency | None = None) -> m.GetTradeResponse:
@@ -2414,6 +2416,7 @@ class Calls:
         at_time: Time = 0,
         consistency: m.Consistency | None = None,
         by_asset: bool = False,
+        currency_asset_id: int | str = 0,
     ) -> Sequence[m.MarketPosition]:
         """Returns an account's position and its profit and loss in each market, now or at a past time."""
         return self._ask(
@@ -2424,6 +2427,7 @@ class Calls:
             at_time=at_time,
             consistency=consistency,
             by_asset=by_asset,
+            currency_asset_id=currency_asset_id,
         )
 
     def get_trade(self, *, trade_id: int = 0, consistency: m.Consistency | None = None) -> m.GetTradeResponse:

@@ -1046,6 +1046,23 @@ class SetRole:
 
 
 @dataclass(frozen=True, kw_only=True)
+class SetRateLimits:
+    """Replaces a principal's rate limits. They apply at once, also to open sessions."""
+
+    principal: str = ""
+    limits: RateLimits | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class RateLimits:
+    """The rate limits of one principal. An omitted limit is that of the node's configuration, and 0 means no limit."""
+
+    commands_per_second: int | None = None
+    # Other calls, and new streams, on each node.
+    reads_per_second: int | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
 class SuspendPrincipal:
     """Suspends or reinstates a principal.
 
@@ -3831,6 +3848,7 @@ class Command:
     update_gateway_session: UpdateGatewaySession | None = None
     mass_quote: MassQuote | None = None
     set_quote_protection: SetQuoteProtection | None = None
+    set_rate_limits: SetRateLimits | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4672,6 +4690,9 @@ class SessionTimerSet:
     cancel_at: Timestamp = Timestamp()
     # The lease, if the timer is a lease's. Ids from 2^63 are assigned by a node.
     lease_id: int = 0
+    # The leader renews the lease in its memory, without events, so `cancel_at` is only its earliest end. Another event
+    # reports the end when the renewals stop.
+    held: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -5026,6 +5047,8 @@ class Principal:
     prefixes: Sequence[NamePrefix] = ()
     # Those of `rights` that keep their permissions of feature level 3, until they are revoked.
     grandfathered_rights: Sequence[Right] = ()
+    # Absent if the principal has only the limits of the node's configuration.
+    rate_limits: RateLimits | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -5986,6 +6009,11 @@ class Fill:
     corrects_trade_id: int = 0
     # True if the trade was later cancelled or replaced by a correction.
     cancelled: bool = False
+    # The part of `fee` that is due to the order's minimum or maximum. Only ListFills sets it.
+    fee_adjustment: ExactOrNone = ExactOrNone()
+    # If set, this entry has no quantity. Its `fee` is what the cancellation of that trade did not refund, because of
+    # the order's minimum or maximum, and its `trade_id` is the sequence of the cancellation.
+    adjusts_trade_id: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -6018,6 +6046,19 @@ class MarketPosition:
     # Whether the cancellation or correction of an older trade has left `cost` and `average_price` inexact, until the
     # balance next reaches zero. `realised` + `unrealised` is still exact.
     cost_is_estimate: bool = False
+    # The amounts in the currency that the request chose.
+    converted: ConvertedPosition | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class ConvertedPosition:
+    """The amounts of a position, converted at the current marks."""
+
+    currency_asset_id: int = 0
+    cost: Exact = Exact()
+    realised: Exact = Exact()
+    unrealised: Exact = Exact()
+    fees: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -6065,6 +6106,8 @@ class SessionTimer:
     cancel_at: Timestamp = Timestamp()
     # The lease, if the timer is a lease's. Ids from 2^63 are assigned by a node.
     lease_id: int = 0
+    # The leader is renewing the lease for a connection.
+    held: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -7125,6 +7168,7 @@ EventKind: TypeAlias = Literal[
     "quotes_set",
     "quote_protection_set",
     "quote_protection_triggered",
+    "rate_limits_set",
     "market_suspended",
     "reference_price_set",
     "auction_rules_set",
@@ -7235,6 +7279,7 @@ EventBody: TypeAlias = (
     | QuotesSet
     | SetQuoteProtection
     | QuoteProtectionTriggered
+    | SetRateLimits
     | SuspendMarket
     | SetReferencePrice
     | SetAuctionRules
@@ -7357,4 +7402,5 @@ CommandBody: TypeAlias = (
     | UpdateGatewaySession
     | MassQuote
     | SetQuoteProtection
+    | SetRateLimits
 )

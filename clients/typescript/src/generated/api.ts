@@ -588,6 +588,32 @@ export interface SetRoleInput {
   granted?: boolean;
 }
 
+/** Replaces a principal's rate limits. They apply at once, also to open sessions. */
+export interface SetRateLimits {
+  principal: string;
+  limits?: RateLimits;
+}
+
+/** Replaces a principal's rate limits. They apply at once, also to open sessions. */
+export interface SetRateLimitsInput {
+  principal?: string;
+  limits?: RateLimitsInput;
+}
+
+/** The rate limits of one principal. An omitted limit is that of the node's configuration, and 0 means no limit. */
+export interface RateLimits {
+  commandsPerSecond?: number;
+  /** Other calls, and new streams, on each node. */
+  readsPerSecond?: number;
+}
+
+/** The rate limits of one principal. An omitted limit is that of the node's configuration, and 0 means no limit. */
+export interface RateLimitsInput {
+  commandsPerSecond?: number;
+  /** Other calls, and new streams, on each node. */
+  readsPerSecond?: number;
+}
+
 /** Suspends or reinstates a principal. Suspension cancels the open orders that the principal entered, up to 65,536 per
  * command. The PrincipalSuspended event reports how many remain. */
 export interface SuspendPrincipal {
@@ -4227,6 +4253,7 @@ export interface Command {
   updateGatewaySession?: UpdateGatewaySession;
   massQuote?: MassQuote;
   setQuoteProtection?: SetQuoteProtection;
+  setRateLimits?: SetRateLimits;
 }
 
 /** A command and its idempotency key. */
@@ -4345,6 +4372,7 @@ export interface CommandInput {
   updateGatewaySession?: UpdateGatewaySessionInput;
   massQuote?: MassQuoteInput;
   setQuoteProtection?: SetQuoteProtectionInput;
+  setRateLimits?: SetRateLimitsInput;
 }
 
 /** Sets the key window: the minimum time for which the ledger remembers a command's id. An id is forgotten only after
@@ -5387,6 +5415,7 @@ export interface Event {
   quotesSet?: QuotesSet;
   quoteProtectionSet?: SetQuoteProtection;
   quoteProtectionTriggered?: QuoteProtectionTriggered;
+  rateLimitsSet?: SetRateLimits;
 }
 
 /** A transfer settled or, if it is pending, reserved its amount. */
@@ -5558,6 +5587,9 @@ export interface SessionTimerSet {
   cancelAt: bigint;
   /** The lease, if the timer is a lease's. Ids from 2^63 are assigned by a node. */
   leaseId: bigint;
+  /** The leader renews the lease in its memory, without events, so `cancel_at` is only its earliest end. Another event
+   * reports the end when the renewals stop. */
+  held: boolean;
 }
 
 /** An auction determined its clearing price. Its trades follow. If self-trade prevention cancels an order, the orders
@@ -6084,6 +6116,8 @@ export interface Principal {
   prefixes: NamePrefix[];
   /** Those of `rights` that keep their permissions of feature level 3, until they are revoked. */
   grandfatheredRights: Right[];
+  /** Absent if the principal has only the limits of the node's configuration. */
+  rateLimits?: RateLimits;
 }
 
 /** An access token, without its secret. */
@@ -7276,6 +7310,11 @@ export interface Fill {
   correctsTradeId: bigint;
   /** True if the trade was later cancelled or replaced by a correction. */
   cancelled: boolean;
+  /** The part of `fee` that is due to the order's minimum or maximum. Only ListFills sets it. */
+  feeAdjustment?: bigint;
+  /** If set, this entry has no quantity. Its `fee` is what the cancellation of that trade did not refund, because of the
+   * order's minimum or maximum, and its `trade_id` is the sequence of the cancellation. */
+  adjustsTradeId: bigint;
 }
 
 export interface ListFillsRequestInput {
@@ -7321,6 +7360,17 @@ export interface MarketPosition {
   /** Whether the cancellation or correction of an older trade has left `cost` and `average_price` inexact, until the balance
    * next reaches zero. `realised` + `unrealised` is still exact. */
   costIsEstimate: boolean;
+  /** The amounts in the currency that the request chose. */
+  converted?: ConvertedPosition;
+}
+
+/** The amounts of a position, converted at the current marks. */
+export interface ConvertedPosition {
+  currencyAssetId: number;
+  cost: bigint;
+  realised: bigint;
+  unrealised: bigint;
+  fees: bigint;
 }
 
 export interface ListPositionsRequestInput {
@@ -7333,6 +7383,9 @@ export interface ListPositionsRequestInput {
   /** Lists the balances of all assets that have a market, or of the base asset of `market_id`. Transfers then count, at
    * the mark. It cannot be combined with `at_time`. */
   byAsset?: boolean;
+  /** Also reports each position in this asset. The request fails if the markets give no rate for a position. It cannot be
+   * combined with `at_time`. */
+  currencyAssetId?: number | string;
 }
 
 export interface ListPositionsResponse {
@@ -7423,6 +7476,8 @@ export interface SessionTimer {
   cancelAt: bigint;
   /** The lease, if the timer is a lease's. Ids from 2^63 are assigned by a node. */
   leaseId: bigint;
+  /** The leader is renewing the lease for a connection. */
+  held: boolean;
 }
 
 export interface GetQuotesRequestInput {

@@ -9,6 +9,7 @@ pub fn kind_of(body: &Body) -> AuditKind {
     match body {
         Body::RoleSet(_)
         | Body::PrincipalSuspended(_)
+        | Body::RateLimitsSet(_)
         | Body::TokenAdded(_)
         | Body::TokenRemoved(_)
         | Body::AccessSet(_) => AuditKind::AccessChange,

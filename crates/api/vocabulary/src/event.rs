@@ -30,8 +30,8 @@ use crate::command::{
     CreateAsset, CreateMarket, DefineBom, DefineItem, DefinePlant, DelistMarket, DescribeItem, FeeRates, LotResolution,
     NewOrder, OrderTerm, ReceiptTerms, ReleaseIssuedLot, RevalueStock, SetAccountAsset, SetAccountState, SetCalendar,
     SetFeeTier, SetKeyWindow, SetMarketPhase, SetMarketSchedule, SetPlanLines, SetPriceBands, SetQuoteProtection,
-    SetReferencePrice, SetStockPolicy, SetTradingHours, SetTradingLimits, SetWorkCentre, SuspendMarket, Transfer,
-    UpdateItem,
+    SetRateLimits, SetReferencePrice, SetStockPolicy, SetTradingHours, SetTradingLimits, SetWorkCentre, SuspendMarket,
+    Transfer, UpdateItem,
 };
 use crate::figures::Rejected;
 use crate::rejection::Rejection;
@@ -271,6 +271,8 @@ tagged! {
         124 => QuoteProtectionSet(Box<SetQuoteProtection>),
         /// A fill reached a limit of that protection.
         125 => QuoteProtectionTriggered(QuoteProtectionTriggered),
+        /// A principal's rate limits were set.
+        126 => RateLimitsSet(Box<SetRateLimits>),
         /// A market was suspended, or its suspension was lifted.
         100 => MarketSuspended(SuspendMarket),
         /// A market's reference price was set.

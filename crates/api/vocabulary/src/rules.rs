@@ -38,6 +38,9 @@ pub const TIMELINES_SINCE: u32 = 4;
 /// The first level that has leases.
 pub const LEASES_SINCE: u32 = 4;
 
+/// The first level at which the leader renews leases in its memory.
+pub const HELD_LEASES_SINCE: u32 = 5;
+
 /// The first level at which a token can have sessions.
 pub const SESSIONS_SINCE: u32 = 4;
 
@@ -169,6 +172,14 @@ pub enum Rule {
     LeasesExtendedAtElection,
     /// The guards that level 4 added reject only the harmful cases, and accept the others as level 3 did.
     NarrowGuards,
+    /// A trade in another currency adds its gain and its fees to the position, and a delisted market gives no mark.
+    /// Previously such a trade was only a transfer, and the newest delisted market gave the mark if no other did.
+    CrossTradesConverted,
+    /// A trade's effective date is its trading date. Previously it was the UTC day.
+    TradesDated,
+    /// A partly filled order that a replace enlarges or reprices gets the current fees, and keeps only its bounds.
+    /// Previously it kept all its fees if either schedule had fees per unit or bounds.
+    ReplaceKeepsOnlyFeeBounds,
 }
 
 impl Rule {
@@ -224,7 +235,11 @@ impl Rule {
             | Self::TypeChangesNoted
             | Self::UndoRestoresDemand
             | Self::ClosedChart => 4,
-            Self::LeasesExtendedAtElection | Self::NarrowGuards => 5,
+            Self::LeasesExtendedAtElection
+            | Self::NarrowGuards
+            | Self::CrossTradesConverted
+            | Self::TradesDated
+            | Self::ReplaceKeepsOnlyFeeBounds => 5,
         }
     }
 }

@@ -12,6 +12,7 @@ use tokio::sync::watch;
 use crate::clock::Clock;
 use counterfoil_core::access::records::Token;
 use counterfoil_core::access::{Directory, PrincipalEntry};
+use counterfoil_core::command::RateLimits;
 use counterfoil_core::event::Right;
 use counterfoil_core::rules::LEVEL_FIRST;
 use counterfoil_core::types::{
@@ -183,6 +184,12 @@ impl Principals {
     #[must_use]
     pub fn named(&self, name: PrincipalName) -> Option<PrincipalEntry> {
         self.principal_table().named(name).cloned()
+    }
+
+    /// Returns a principal's own rate limits.
+    #[must_use]
+    pub fn rate_limits(&self, name: PrincipalName) -> RateLimits {
+        self.principal_table().named(name).map(|entry| entry.rate_limits).unwrap_or_default()
     }
 
     /// Returns whether a principal has a permission, directly or through a group.

@@ -127,6 +127,8 @@ pub fn batch(
 pub struct SessionTerms<'a> {
     /// The lease of the command with the same index, if any.
     pub leases: &'a [Option<LeaseId>],
+    /// Whether the leader holds the leases that the commands renew.
+    pub holds_leases: bool,
     /// The owner of a gateway session, on whom every command is conditional.
     pub owner: Option<OwnerId>,
 }
@@ -160,7 +162,7 @@ pub fn session_batch(
     let mut builder = BatchBuilder::new(caller, now, count);
     for (index, command) in wire.into_iter().enumerate() {
         let lease = terms.leases.get(index).copied().flatten();
-        let additions = Additions { request_hash: None, owner: terms.owner, lease };
+        let additions = Additions { request_hash: None, owner: terms.owner, lease, holds_lease: terms.holds_leases };
         builder.admit(command, Position::InList { index, is_last: index + 1 == count }, additions)?;
     }
     Ok(builder.finish(charge))
@@ -213,6 +215,8 @@ struct Additions {
     owner: Option<OwnerId>,
     /// The lease that the command joins.
     lease: Option<LeaseId>,
+    /// See [`SessionTerms::holds_leases`].
+    holds_lease: bool,
 }
 
 /// Collects the commands of one request.
@@ -269,6 +273,9 @@ impl<'a, N: Fn() -> Option<Timestamp>> BatchBuilder<'a, N> {
         check(&command, self.level, caller)?;
         if let Some(lease) = additions.lease {
             command.join_lease(lease);
+            if let Body::CancelSessionAfter(set) = &mut command.body {
+                set.held = additions.holds_lease && set.seconds > 0;
+            }
         }
         self.meta.push(wire.id, &command, &mut self.batch, caller);
         Ok(())

@@ -324,6 +324,10 @@ fn access_commands() -> Vec<Body> {
         Body::AddToken(pb::AddToken { principal: principal(), secret_hash, expires_at: 9, ..Default::default() }),
         Body::RemoveToken(pb::RemoveToken { token_id: vec![7; 16].into() }),
         Body::SetKeyWindow(pb::SetKeyWindow { seconds: 86_400 }),
+        Body::SetRateLimits(pb::SetRateLimits {
+            principal: principal(),
+            limits: Some(pb::RateLimits { commands_per_second: Some(0), reads_per_second: Some(9) }),
+        }),
         Body::SetAccess(pb::SetAccess { enabled: true }),
         Body::CancelAllAfter(pb::CancelAllAfter { account_id: 7, seconds: 30, while_connected: false }),
         Body::AddAuditEntry(pb::AddAuditEntry {

@@ -181,6 +181,10 @@ impl Default for ForwardConfig {
 /// How long a client may send nothing, not even the response to a ping, before its cancel-on-disconnect timers are no
 /// longer renewed.
 pub const SILENCE_MAX: Duration = Duration::from_secs(2);
+/// The renewals of a cancel-on-disconnect timer per timeout, so that one or two may be late.
+pub const RENEWALS_PER_TIMEOUT: u32 = 3;
+/// The longest interval between the renewals of a lease in memory. The ledger learns within two that a client has left.
+pub const HELD_RENEWAL_INTERVAL_MAX: Duration = Duration::from_secs(2);
 /// The maximum number of cancel-on-disconnect timers that one session renews.
 pub const SESSION_TIMERS_MAX: usize = 65_536;
 /// The maximum number of time zone offsets that are added to one request: 4 MiB, enough for 500 calendars in any zone.

@@ -286,7 +286,7 @@ impl Session {
             let changes = self.timers.prepare(&mut request.commands, || self.caller.access_policy().level)?;
             let now = || self.commands.sequencer.now();
             let owner = FromWire::from_wire(&request.gateway_owner, "gateway_owner")?;
-            let terms = SessionTerms { leases: &changes.leases, owner };
+            let terms = SessionTerms { leases: &changes.leases, holds_leases: false, owner };
             Ok((session_batch(request.commands, terms, commands_max, &self.caller, now)?, changes))
         });
         let (meta, timers, answer) = match validated {

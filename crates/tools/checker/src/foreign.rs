@@ -201,6 +201,7 @@ fn from_event(event: &Event) -> Option<Body> {
         Event::TokenRemoved(it) => Body::RemoveToken(api::RemoveToken { token_id: it.token_id }),
         Event::AccessSet(it) => Body::SetAccess(it),
         Event::KeyWindowSet(it) => Body::SetKeyWindow(it),
+        Event::RateLimitsSet(it) => Body::SetRateLimits(it),
         // No event depends on the saved data.
         Event::GatewaySessionUpdated(it) => Body::UpdateGatewaySession(it.update?),
         Event::AuditEntryAdded(it) => Body::AddAuditEntry(it),

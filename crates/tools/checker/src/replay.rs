@@ -9,7 +9,7 @@ use crate::history::{History, Operation, matches_result};
 use crate::report::{Report, Violation};
 use counterfoil_client::api;
 use counterfoil_core::archive::{ArchiveStep, Horizons, Volume};
-use counterfoil_core::command::{CallerRun, Command, LotResolution, Proposal, ResolvedCommand};
+use counterfoil_core::command::{Body, CallerRun, Command, LeaseLapse, LotResolution, Proposal, ResolvedCommand};
 use counterfoil_core::event::{Effects, Record, RecordView};
 use counterfoil_core::history::Original;
 use counterfoil_core::reply::Summary;
@@ -117,15 +117,18 @@ impl Replay {
             callers.extend(std::iter::repeat_n(caller, commands.len() - before));
         }
         let level = group.iter().flat_map(|record| &record.events).find_map(raised_level);
+        let lapses = self.lapses(group);
         let proposal = Proposal {
             level,
             callers,
             resolved,
-            follows_stall: group.iter().any(|record| self.shows_stall(record, stamp.term)),
+            follows_stall: group[lapses.len()..].iter().any(|record| self.shows_stall(record, stamp.term)),
+            lapses,
             attached: attached.into_values().collect(),
             ..Proposal::new(time, commands)
         };
         self.effects.clear();
+        self.ledger.skip_idle_time(time);
         self.ledger.apply(stamp, &proposal, &mut self.used, &mut self.effects);
         self.commands = proposal.commands;
         let replayed_count = |record: &api::Record| if is_skipped(record) { record.events.len() } else { 1 };
@@ -156,11 +159,17 @@ impl Replay {
 
     /// Returns whether a record extends a lease without a change of leader.
     fn shows_stall(&self, record: &api::Record, term: Term) -> bool {
-        let Some(api::event::Body::SessionTimerSet(set)) = record.events.first().and_then(|it| it.body.as_ref()) else {
-            return false;
+        moved_lease_end(record).is_some_and(|it| self.ledger.lease_term(it.account, it.lease) == Some(term))
+    }
+
+    /// Returns the held leases that lapsed. An entry starts with their records, in the order of their keys.
+    fn lapses(&self, group: &[api::Record]) -> Vec<LeaseLapse> {
+        let mut last = None;
+        let is_lapse = |it: &LeaseLapse| {
+            let key = (it.account, it.lease);
+            last.replace(key) < Some(key) && self.ledger.held_lease_end(it.account, it.lease).is_some()
         };
-        let is_extension = record.command_id.is_empty() && set.cancel_at != 0;
-        is_extension && self.ledger.lease_term(AccountId(set.account_id), LeaseId(set.lease_id)) == Some(term)
+        group.iter().map_while(moved_lease_end).take_while(is_lapse).collect()
     }
 
     /// Replays the changes of the archive up to and including a log entry. Only the last event of each archive volume
@@ -229,6 +238,23 @@ impl Replay {
     }
 }
 
+/// Returns the new end of a lease, if a record without a command sets one.
+fn moved_lease_end(record: &api::Record) -> Option<LeaseLapse> {
+    let set = timer_set(record).filter(|set| record.command_id.is_empty() && set.cancel_at != 0)?;
+    Some(LeaseLapse {
+        account: AccountId(set.account_id),
+        lease: LeaseId(set.lease_id),
+        ends_at: Timestamp(set.cancel_at),
+    })
+}
+
+fn timer_set(record: &api::Record) -> Option<&api::SessionTimerSet> {
+    match record.events.first()?.body.as_ref()? {
+        api::event::Body::SessionTimerSet(set) => Some(set),
+        _ => None,
+    }
+}
+
 /// Returns whether a record's command was rejected because it refers to archived history.
 fn is_archived(record: &api::Record) -> bool {
     let rejected = api::event::Body::Rejected(api::Rejection::HistoryArchived.into());
@@ -262,6 +288,9 @@ fn command(
     }
     if let Some(lease) = lease {
         command.join_lease(lease);
+    }
+    if let Body::CancelSessionAfter(set) = &mut command.body {
+        set.held = timer_set(record).is_some_and(|set| set.held);
     }
     // A gateway's command records even a text key that is its own id.
     if let Some(api::event::Body::Annotated(recorded)) = record.events.last().and_then(|event| event.body.as_ref())

@@ -328,6 +328,7 @@ fn name(body: &EventBody) -> &'static str {
         EventBody::TokenRemoved(_) => "token_removed",
         EventBody::AccessSet(_) => "access_set",
         EventBody::KeyWindowSet(_) => "key_window_set",
+        EventBody::RateLimitsSet(_) => "rate_limits_set",
         EventBody::RightMissing(_) => "right_missing",
         EventBody::CommandDenied(_) => "command_denied",
         EventBody::GatewaySessionUpdated(_) => "gateway_session_updated",

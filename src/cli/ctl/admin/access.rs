@@ -37,6 +37,19 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
+    /// Replace a principal's rate limits. They apply at once, on every node
+    RateLimit {
+        /// Principal name
+        name: String,
+        /// Commands per second; 0 for no limit [default: the limit in the node's configuration]
+        #[arg(long, value_name = "COUNT")]
+        commands: Option<u32>,
+        /// Other calls and new streams per second; 0 for no limit [default: the limit in the node's configuration]
+        #[arg(long, value_name = "COUNT")]
+        reads: Option<u32>,
+        #[command(flatten)]
+        key: Key,
+    },
     /// Create an access token to use instead of a client certificate. The token is printed only once, as plain
     /// text in every output format
     Token {
@@ -149,6 +162,10 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             report_suspension(context, &name, &result).await
         }
         Verb::Resume { name, key } => context.execute(key, suspend(name, false)).await,
+        Verb::RateLimit { name, commands, reads, key } => {
+            let limits = Some(api::RateLimits { commands_per_second: commands, reads_per_second: reads });
+            context.execute(key, Body::SetRateLimits(api::SetRateLimits { principal: name, limits })).await
+        }
         Verb::Token { name, expires_in } => token(context, name, expires_in).await,
         Verb::RevokeToken { token_id, key } => {
             // The argument may contain a secret, so the error does not repeat it.
@@ -238,7 +255,11 @@ async fn print_all(context: &mut Context, principals: &[api::Principal]) -> Resu
         .text("roles", |row| &row.roles)
         .text("tokens", |row| row.principal.tokens.iter().map(format_token).collect::<Vec<_>>().join("\n"))
         .text("grandfathered", |row| &row.grandfathered)
-        .only_if(principals.iter().any(|it| !it.grandfathered_rights.is_empty()));
+        .only_if(principals.iter().any(|it| !it.grandfathered_rights.is_empty()))
+        .text("rate limits", |row| {
+            row.principal.rate_limits.map(|limits| crate::client::audit::rate_limits(Some(limits)))
+        })
+        .only_if(principals.iter().any(|it| it.rate_limits.is_some()));
     context.print(table).await
 }
 

@@ -151,6 +151,9 @@ async fn print_fills(context: &mut Context, fills: &[api::Fill]) -> Result<(), C
         })
         .number("order", |(fill, _)| nonzero(fill.order_id))
         .number("report", |(fill, _)| nonzero(fill.report_id))
-        .text("note", |(fill, _)| note(fill.cancelled, fill.corrects_trade_id));
+        .text("note", |(fill, _)| match fill.adjusts_trade_id {
+            0 => note(fill.cancelled, fill.corrects_trade_id),
+            cancelled => format!("fee kept from {cancelled}"),
+        });
     context.print(table).await
 }

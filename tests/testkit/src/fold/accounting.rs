@@ -56,7 +56,13 @@ impl Fold {
     pub(super) fn check_accounting_record(&self, record: &Record, command: Option<&Command>) {
         let (view, closed_through) = (record.view(), self.accounting.closed_through);
         let accepted = command.filter(|_| !matches!(record.events[0].body, EventBody::Rejected(_)));
-        let annotations = accepted.and_then(|command| command.annotations.as_ref()?.recorded());
+        let mut annotations = accepted.and_then(|command| command.annotations.as_ref()?.recorded());
+        let is_trade = |body: &EventBody| {
+            matches!(body, EventBody::Trade(_) | EventBody::TradeSettled(_) | EventBody::TradeCancelled(_))
+        };
+        if self.level >= 5 && view.bodies().any(is_trade) && view.effective_date() != Day::of(record.stamp.time) {
+            annotations.get_or_insert_default().effective_date = Some(view.effective_date());
+        }
         assert_eq!(view.annotations(), annotations.as_deref(), "{record:?}");
         assert!(closed_through < Some(Day::of(record.stamp.time)), "a closed period must have ended");
         assert!(closed_through < Some(view.effective_date()), "{record:?} is dated in a closed period");

@@ -16,12 +16,16 @@ pub struct Lease {
     pub session: SessionId,
     /// The time at which the lease ends.
     pub ends_at: Timestamp,
+    /// The time from the last renewal or extension to `ends_at`, in nanoseconds.
+    pub timeout: u64,
     /// The term in which the lease was last renewed or extended.
     pub term: Term,
     /// Whether the lease cancels nothing at its end.
     pub is_disabled: bool,
     /// Whether the lease was extended since its last renewal.
     pub is_extended: bool,
+    /// Whether the leader renews the lease in its memory, so that it has no end.
+    pub is_held: bool,
 }
 
 impl Fold {
@@ -49,7 +53,7 @@ impl Fold {
     }
 
     fn is_stale(&self, lease: &Lease) -> bool {
-        self.level >= 5 && self.time.0.saturating_sub(lease.ends_at.0) > STALE_AFTER
+        self.level >= 5 && !lease.is_held && self.time.0.saturating_sub(lease.ends_at.0) > STALE_AFTER
     }
 
     fn set_lease(&mut self, set: &SessionTimerSet, id: LeaseId, record: &Record, command: Option<&Command>) {
@@ -58,6 +62,9 @@ impl Fold {
         let names_lease =
             |command: &Command| matches!(&command.body, Body::CancelSessionAfter(it) if it.lease.is_some());
         match (set.at, command) {
+            (Some(ends_at), None) if before.is_some_and(|before| before.is_held) => {
+                self.venue.leases.insert(key, Lease { ends_at, is_held: false, ..before.expect("a lease") });
+            }
             (Some(ends_at), _) => {
                 let is_extended = command.is_none();
                 let may_extend = before.is_some_and(|before| before.term != record.stamp.term || !before.is_extended);
@@ -68,20 +75,30 @@ impl Fold {
                 let elected =
                     before.filter(|before| is_extended && before.term != record.stamp.term && self.level >= 5);
                 let is_extended = elected.map_or(is_extended, |before| before.is_extended);
-                let lease =
-                    Lease { session: set.session, ends_at, term: record.stamp.term, is_disabled: false, is_extended };
+                let lease = Lease {
+                    session: set.session,
+                    ends_at,
+                    timeout: ends_at.0 - record.stamp.time.0,
+                    term: record.stamp.term,
+                    is_disabled: false,
+                    is_extended,
+                    is_held: set.held,
+                };
                 self.venue.leases.insert(key, lease);
             }
             (None, Some(command)) if names_lease(command) => {}
             (None, Some(_)) => {
-                _ = self.venue.leases.insert(key, Lease { is_disabled: true, ..before.expect("a lease") })
+                let before = before.expect("a lease");
+                let ends_at =
+                    if before.is_held { Timestamp(record.stamp.time.0 + before.timeout) } else { before.ends_at };
+                self.venue.leases.insert(key, Lease { ends_at, is_disabled: true, is_held: false, ..before });
             }
             (None, None) => self.check_lease_end(key, before.expect("a lease"), record),
         }
     }
 
     fn check_lease_end(&self, (account, id): (AccountId, LeaseId), lease: Lease, record: &Record) {
-        assert!(lease.ends_at <= record.stamp.time, "a lease ended early: {record:?}");
+        assert!(!lease.is_held && lease.ends_at <= record.stamp.time, "a lease ended early: {record:?}");
         for body in record.view().bodies() {
             let EventBody::OrderCancelled(cancelled) = body else { continue };
             let owner = self.orders[&cancelled.order].terms.lease;

@@ -129,7 +129,7 @@ impl Fold {
                 let kept = waits || shrinks;
                 assert_eq!(replaced.priority_kept, kept, "only a quantity reduction keeps priority");
                 if !shrinks {
-                    order.fees = order.payer().terms_after_replace(current, order.filled > 0);
+                    order.fees = order.payer().terms_after_replace(current, order.filled > 0, self.level);
                 }
                 // The new total includes the filled quantity, but not the quantity removed by self-trade prevention.
                 order.reduced = 0;

@@ -57,7 +57,7 @@ pub struct Venue {
 impl Venue {
     /// Returns the times at which timers fire, and reports expire or settle.
     pub fn deadlines(&self) -> impl Iterator<Item = Timestamp> {
-        let leases = self.leases.values().map(|lease| lease.ends_at);
+        let leases = self.leases.values().filter(|lease| !lease.is_held).map(|lease| lease.ends_at);
         self.timers.values().copied().chain(leases).chain(self.reports.values().filter_map(deadline))
     }
 }

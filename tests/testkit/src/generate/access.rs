@@ -1,8 +1,8 @@
 //! Generates sequences with access control: changes of roles, and proposals from principals that may not send them.
 
 use counterfoil_core::command::{
-    AccountDescription, AddToken, Body, Command, DescribeAccount, RemoveToken, SetAccess, SetKeyWindow, SetRole,
-    SuspendPrincipal,
+    AccountDescription, AddToken, Body, Command, DescribeAccount, RateLimits, RemoveToken, SetAccess, SetKeyWindow,
+    SetRateLimits, SetRole, SuspendPrincipal,
 };
 use counterfoil_core::rules::{ARCHIVE_SINCE, SESSIONS_SINCE};
 use counterfoil_core::types::{AccountId, Over, PlantId, PrefixId, PrincipalId, PrincipalName, Role, Timestamp};
@@ -113,6 +113,12 @@ impl Generator {
                 let earlier = rng.pick(&roles.collect::<Vec<_>>()).clone();
                 let keeps_root_useful = earlier.principal == name(PRINCIPALS[0]) && earlier.role != Role::Administrator;
                 Body::SetRole(Box::new(SetRole { granted: keeps_root_useful, ..earlier }))
+            }
+            12 if fold.level >= 5 => {
+                let [commands_per_second, reads_per_second] =
+                    [(); 2].map(|()| rng.chance(50).then(|| rng.below(3) as u32 * 1_000_000));
+                let limits = RateLimits { commands_per_second, reads_per_second };
+                Body::SetRateLimits(Box::new(SetRateLimits { principal: known_or_not, limits }))
             }
             12..16 => Body::SuspendPrincipal(Box::new(SuspendPrincipal {
                 principal: known_or_not,

@@ -66,7 +66,7 @@ impl Generator {
         };
         let today = (self.now.0 / super::DAY) as i32;
         let delivery =
-            (!is_purchase && rng.chance(10)).then(|| Sequence(fold.sequence - rng.below(9).min(fold.sequence)));
+            (!is_purchase && rng.chance(25)).then(|| Sequence(fold.sequence - rng.below(9).min(fold.sequence)));
         let terms = ReceiptTerms {
             expires: (moves_goods && rng.chance(35)).then(|| Day(today - 1 + rng.below(3) as i32)),
             price: (delivery.is_none() && rng.chance(60)).then(|| self.exact_price(rng)),

@@ -78,7 +78,8 @@ impl Generator {
                 let seconds = u32::from(rng.chance(85));
                 let lease = (fold.level >= 4 && rng.chance(60)).then(|| self.lease(rng));
                 let renew_only = session == SessionId(2) && lease.is_some_and(|lease| !lease.is_anonymous());
-                Body::CancelSessionAfter(CancelSessionAfter { account, session, seconds, lease, renew_only })
+                let held = self.acts_as_leader && fold.level >= 5 && lease.is_some() && rng.chance(30);
+                Body::CancelSessionAfter(CancelSessionAfter { account, session, seconds, lease, renew_only, held })
             }
             VenueKind::Confirm | VenueKind::Withdraw if !fold.venue.reports.is_empty() || rng.chance(10) => {
                 self.answer_report(rng, fold, kind == VenueKind::Confirm)

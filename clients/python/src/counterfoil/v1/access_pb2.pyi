@@ -70,6 +70,22 @@ class SetRole(_message.Message):
     granted: bool
     def __init__(self, principal: _Optional[str] = ..., right: _Optional[_Union[Right, _Mapping]] = ..., granted: bool = ...) -> None: ...
 
+class SetRateLimits(_message.Message):
+    __slots__ = ("principal", "limits")
+    PRINCIPAL_FIELD_NUMBER: _ClassVar[int]
+    LIMITS_FIELD_NUMBER: _ClassVar[int]
+    principal: str
+    limits: RateLimits
+    def __init__(self, principal: _Optional[str] = ..., limits: _Optional[_Union[RateLimits, _Mapping]] = ...) -> None: ...
+
+class RateLimits(_message.Message):
+    __slots__ = ("commands_per_second", "reads_per_second")
+    COMMANDS_PER_SECOND_FIELD_NUMBER: _ClassVar[int]
+    READS_PER_SECOND_FIELD_NUMBER: _ClassVar[int]
+    commands_per_second: int
+    reads_per_second: int
+    def __init__(self, commands_per_second: _Optional[int] = ..., reads_per_second: _Optional[int] = ...) -> None: ...
+
 class SuspendPrincipal(_message.Message):
     __slots__ = ("principal", "suspended")
     PRINCIPAL_FIELD_NUMBER: _ClassVar[int]

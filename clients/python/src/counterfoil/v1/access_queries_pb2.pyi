@@ -71,7 +71,7 @@ class ListPrincipalsResponse(_message.Message):
     def __init__(self, principals: _Optional[_Iterable[_Union[Principal, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
 
 class Principal(_message.Message):
-    __slots__ = ("principal_id", "name", "suspended", "rights", "tokens", "prefixes", "grandfathered_rights")
+    __slots__ = ("principal_id", "name", "suspended", "rights", "tokens", "prefixes", "grandfathered_rights", "rate_limits")
     PRINCIPAL_ID_FIELD_NUMBER: _ClassVar[int]
     NAME_FIELD_NUMBER: _ClassVar[int]
     SUSPENDED_FIELD_NUMBER: _ClassVar[int]
@@ -79,6 +79,7 @@ class Principal(_message.Message):
     TOKENS_FIELD_NUMBER: _ClassVar[int]
     PREFIXES_FIELD_NUMBER: _ClassVar[int]
     GRANDFATHERED_RIGHTS_FIELD_NUMBER: _ClassVar[int]
+    RATE_LIMITS_FIELD_NUMBER: _ClassVar[int]
     principal_id: int
     name: str
     suspended: bool
@@ -86,7 +87,8 @@ class Principal(_message.Message):
     tokens: _containers.RepeatedCompositeFieldContainer[Token]
     prefixes: _containers.RepeatedCompositeFieldContainer[_access_pb2.NamePrefix]
     grandfathered_rights: _containers.RepeatedCompositeFieldContainer[_access_pb2.Right]
-    def __init__(self, principal_id: _Optional[int] = ..., name: _Optional[str] = ..., suspended: bool = ..., rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ..., tokens: _Optional[_Iterable[_Union[Token, _Mapping]]] = ..., prefixes: _Optional[_Iterable[_Union[_access_pb2.NamePrefix, _Mapping]]] = ..., grandfathered_rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ...) -> None: ...
+    rate_limits: _access_pb2.RateLimits
+    def __init__(self, principal_id: _Optional[int] = ..., name: _Optional[str] = ..., suspended: bool = ..., rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ..., tokens: _Optional[_Iterable[_Union[Token, _Mapping]]] = ..., prefixes: _Optional[_Iterable[_Union[_access_pb2.NamePrefix, _Mapping]]] = ..., grandfathered_rights: _Optional[_Iterable[_Union[_access_pb2.Right, _Mapping]]] = ..., rate_limits: _Optional[_Union[_access_pb2.RateLimits, _Mapping]] = ...) -> None: ...
 
 class Token(_message.Message):
     __slots__ = ("token_id", "expires_at", "parent_token_id")

@@ -11,7 +11,7 @@ from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Map
 DESCRIPTOR: _descriptor.FileDescriptor
 
 class Fill(_message.Message):
-    __slots__ = ("trade_id", "market_id", "side", "price", "quantity", "notional", "fee", "order_id", "maker", "time", "report_id", "corrects_trade_id", "cancelled")
+    __slots__ = ("trade_id", "market_id", "side", "price", "quantity", "notional", "fee", "order_id", "maker", "time", "report_id", "corrects_trade_id", "cancelled", "fee_adjustment", "adjusts_trade_id")
     TRADE_ID_FIELD_NUMBER: _ClassVar[int]
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     SIDE_FIELD_NUMBER: _ClassVar[int]
@@ -25,6 +25,8 @@ class Fill(_message.Message):
     REPORT_ID_FIELD_NUMBER: _ClassVar[int]
     CORRECTS_TRADE_ID_FIELD_NUMBER: _ClassVar[int]
     CANCELLED_FIELD_NUMBER: _ClassVar[int]
+    FEE_ADJUSTMENT_FIELD_NUMBER: _ClassVar[int]
+    ADJUSTS_TRADE_ID_FIELD_NUMBER: _ClassVar[int]
     trade_id: int
     market_id: int
     side: _types_pb2.Side
@@ -38,7 +40,9 @@ class Fill(_message.Message):
     report_id: int
     corrects_trade_id: int
     cancelled: bool
-    def __init__(self, trade_id: _Optional[int] = ..., market_id: _Optional[int] = ..., side: _Optional[_Union[_types_pb2.Side, str]] = ..., price: _Optional[int] = ..., quantity: _Optional[int] = ..., notional: _Optional[int] = ..., fee: _Optional[int] = ..., order_id: _Optional[int] = ..., maker: bool = ..., time: _Optional[int] = ..., report_id: _Optional[int] = ..., corrects_trade_id: _Optional[int] = ..., cancelled: bool = ...) -> None: ...
+    fee_adjustment: int
+    adjusts_trade_id: int
+    def __init__(self, trade_id: _Optional[int] = ..., market_id: _Optional[int] = ..., side: _Optional[_Union[_types_pb2.Side, str]] = ..., price: _Optional[int] = ..., quantity: _Optional[int] = ..., notional: _Optional[int] = ..., fee: _Optional[int] = ..., order_id: _Optional[int] = ..., maker: bool = ..., time: _Optional[int] = ..., report_id: _Optional[int] = ..., corrects_trade_id: _Optional[int] = ..., cancelled: bool = ..., fee_adjustment: _Optional[int] = ..., adjusts_trade_id: _Optional[int] = ...) -> None: ...
 
 class ListFillsRequest(_message.Message):
     __slots__ = ("account_id", "market_id", "from_time", "until_time", "page", "consistency")
@@ -67,7 +71,7 @@ class ListFillsResponse(_message.Message):
     def __init__(self, fills: _Optional[_Iterable[_Union[Fill, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
 
 class MarketPosition(_message.Message):
-    __slots__ = ("market_id", "quantity", "cost", "average_price", "realised", "unrealised", "fees", "mark_price", "asset_id", "cost_is_estimate")
+    __slots__ = ("market_id", "quantity", "cost", "average_price", "realised", "unrealised", "fees", "mark_price", "asset_id", "cost_is_estimate", "converted")
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     QUANTITY_FIELD_NUMBER: _ClassVar[int]
     COST_FIELD_NUMBER: _ClassVar[int]
@@ -78,6 +82,7 @@ class MarketPosition(_message.Message):
     MARK_PRICE_FIELD_NUMBER: _ClassVar[int]
     ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     COST_IS_ESTIMATE_FIELD_NUMBER: _ClassVar[int]
+    CONVERTED_FIELD_NUMBER: _ClassVar[int]
     market_id: int
     quantity: int
     cost: int
@@ -88,21 +93,38 @@ class MarketPosition(_message.Message):
     mark_price: int
     asset_id: int
     cost_is_estimate: bool
-    def __init__(self, market_id: _Optional[int] = ..., quantity: _Optional[int] = ..., cost: _Optional[int] = ..., average_price: _Optional[int] = ..., realised: _Optional[int] = ..., unrealised: _Optional[int] = ..., fees: _Optional[int] = ..., mark_price: _Optional[int] = ..., asset_id: _Optional[int] = ..., cost_is_estimate: bool = ...) -> None: ...
+    converted: ConvertedPosition
+    def __init__(self, market_id: _Optional[int] = ..., quantity: _Optional[int] = ..., cost: _Optional[int] = ..., average_price: _Optional[int] = ..., realised: _Optional[int] = ..., unrealised: _Optional[int] = ..., fees: _Optional[int] = ..., mark_price: _Optional[int] = ..., asset_id: _Optional[int] = ..., cost_is_estimate: bool = ..., converted: _Optional[_Union[ConvertedPosition, _Mapping]] = ...) -> None: ...
+
+class ConvertedPosition(_message.Message):
+    __slots__ = ("currency_asset_id", "cost", "realised", "unrealised", "fees")
+    CURRENCY_ASSET_ID_FIELD_NUMBER: _ClassVar[int]
+    COST_FIELD_NUMBER: _ClassVar[int]
+    REALISED_FIELD_NUMBER: _ClassVar[int]
+    UNREALISED_FIELD_NUMBER: _ClassVar[int]
+    FEES_FIELD_NUMBER: _ClassVar[int]
+    currency_asset_id: int
+    cost: int
+    realised: int
+    unrealised: int
+    fees: int
+    def __init__(self, currency_asset_id: _Optional[int] = ..., cost: _Optional[int] = ..., realised: _Optional[int] = ..., unrealised: _Optional[int] = ..., fees: _Optional[int] = ...) -> None: ...
 
 class ListPositionsRequest(_message.Message):
-    __slots__ = ("account_id", "market_id", "at_time", "consistency", "by_asset")
+    __slots__ = ("account_id", "market_id", "at_time", "consistency", "by_asset", "currency_asset_id")
     ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     AT_TIME_FIELD_NUMBER: _ClassVar[int]
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
     BY_ASSET_FIELD_NUMBER: _ClassVar[int]
+    CURRENCY_ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     account_id: int
     market_id: int
     at_time: int
     consistency: _types_pb2.Consistency
     by_asset: bool
-    def __init__(self, account_id: _Optional[int] = ..., market_id: _Optional[int] = ..., at_time: _Optional[int] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ..., by_asset: bool = ...) -> None: ...
+    currency_asset_id: int
+    def __init__(self, account_id: _Optional[int] = ..., market_id: _Optional[int] = ..., at_time: _Optional[int] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ..., by_asset: bool = ..., currency_asset_id: _Optional[int] = ...) -> None: ...
 
 class ListPositionsResponse(_message.Message):
     __slots__ = ("positions", "position")
@@ -223,14 +245,16 @@ class GetCancelTimersResponse(_message.Message):
     def __init__(self, cancel_all_at: _Optional[int] = ..., sessions: _Optional[_Iterable[_Union[SessionTimer, _Mapping]]] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
 
 class SessionTimer(_message.Message):
-    __slots__ = ("session_id", "cancel_at", "lease_id")
+    __slots__ = ("session_id", "cancel_at", "lease_id", "held")
     SESSION_ID_FIELD_NUMBER: _ClassVar[int]
     CANCEL_AT_FIELD_NUMBER: _ClassVar[int]
     LEASE_ID_FIELD_NUMBER: _ClassVar[int]
+    HELD_FIELD_NUMBER: _ClassVar[int]
     session_id: int
     cancel_at: int
     lease_id: int
-    def __init__(self, session_id: _Optional[int] = ..., cancel_at: _Optional[int] = ..., lease_id: _Optional[int] = ...) -> None: ...
+    held: bool
+    def __init__(self, session_id: _Optional[int] = ..., cancel_at: _Optional[int] = ..., lease_id: _Optional[int] = ..., held: bool = ...) -> None: ...
 
 class GetQuotesRequest(_message.Message):
     __slots__ = ("account_id", "consistency")

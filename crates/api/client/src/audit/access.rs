@@ -21,6 +21,7 @@ pub fn sentence(body: &Body, labels: &Labels) -> Option<String> {
             format!("suspended {} ({} cancelled{left})", it.principal, plural(it.cancelled as usize, "open order"))
         }
         Body::PrincipalSuspended(it) => format!("resumed {}", it.principal),
+        Body::RateLimitsSet(it) => format!("set the rate limits of {}: {}", it.principal, rate_limits(it.limits)),
         Body::TokenAdded(it) => {
             let expiry = match it.expires_at {
                 0 => "never expires".to_owned(),
@@ -70,4 +71,16 @@ pub fn plural(count: usize, noun: &str) -> String {
         1 => format!("1 {noun}"),
         _ => format!("{count} {noun}s"),
     }
+}
+
+/// Describes a principal's own rate limits.
+#[must_use]
+pub fn rate_limits(limits: Option<api::RateLimits>) -> String {
+    let api::RateLimits { commands_per_second, reads_per_second } = limits.unwrap_or_default();
+    let describe = |limit, unit| match limit {
+        None => format!("default {unit}"),
+        Some(0) => format!("unlimited {unit}"),
+        Some(limit) => format!("{limit} {unit}/s"),
+    };
+    format!("{}, {}", describe(commands_per_second, "commands"), describe(reads_per_second, "reads"))
 }

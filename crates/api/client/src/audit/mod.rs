@@ -11,6 +11,7 @@ mod tests;
 use counterfoil_proto::audit::kind_of;
 use counterfoil_proto::schema::reflect;
 
+pub use self::access::rate_limits;
 use self::access::{plural, principal, role};
 use crate::api::event::Body;
 use crate::api::{self, AuditAct, AuditKind};

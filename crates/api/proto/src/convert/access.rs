@@ -19,6 +19,14 @@ two_way! {
     check is_not_administrator;
 
     SuspendPrincipal { principal, suspended };
+    RateLimits {}
+    incoming { commands_per_second: wire.commands_per_second, reads_per_second: wire.reads_per_second }
+    outgoing { commands_per_second: it.commands_per_second, reads_per_second: it.reads_per_second };
+
+    SetRateLimits { principal }
+    incoming { limits: wire.limits.as_ref().map_or(Ok(RateLimits::default()), |it| FromWire::from_wire(it, "limits"))? }
+    outgoing { limits: Some(it.limits.to_wire()) };
+
     AddToken { principal, secret_hash: hash, expires_at, parent_token_id: parent };
     RemoveToken { token_id: token };
     SetAccess { enabled };

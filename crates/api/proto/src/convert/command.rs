@@ -202,6 +202,7 @@ bodies! {
     RemoveToken,
     SetAccess,
     SetKeyWindow,
+    SetRateLimits,
     AddAuditEntry,
     EditTradingCalendar,
     CancelMarketOrders,

@@ -194,6 +194,7 @@ bodies! {
     TokenAdded,
     TokenRemoved,
     KeyWindowSet,
+    RateLimitsSet,
     AccessSet,
     RightMissing,
     CommandDenied,

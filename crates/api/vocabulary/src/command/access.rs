@@ -32,6 +32,28 @@ record! {
     }
 }
 
+record! {
+    /// The rate limits of one principal. `None` leaves a limit to the nodes' configuration, and zero means no limit.
+    #[derive(Copy, Default)]
+    pub struct RateLimits {
+        /// Commands per second.
+        pub commands_per_second: Option<u32>,
+        /// Other calls, and new streams, per second.
+        pub reads_per_second: Option<u32>,
+    }
+}
+
+record! {
+    /// Replaces a principal's rate limits. The ledger only stores them; the nodes enforce them.
+    #[derive(Copy)]
+    pub struct SetRateLimits {
+        /// The principal.
+        pub principal: PrincipalName,
+        /// The limits.
+        pub limits: RateLimits,
+    }
+}
+
 impl SuspendPrincipal {
     /// The maximum number of orders that one command cancels. All cancellations must fit in one record.
     pub const ORDERS_MAX: usize = 1 << 16;

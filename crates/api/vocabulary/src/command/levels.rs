@@ -5,7 +5,7 @@ use super::{
     EnterOrder, NewOrder, OrderTerm, ReverseTransaction, SetAccountAsset, SetFeeTier, SetReferencePrice, SetRole,
     SetTradingHours, TradingCalendar, Transaction, UnitFees,
 };
-use crate::rules::{AUCTION_KINDS_SINCE, LEASES_SINCE, SESSIONS_SINCE};
+use crate::rules::{AUCTION_KINDS_SINCE, HELD_LEASES_SINCE, LEASES_SINCE, SESSIONS_SINCE};
 use crate::types::{AccountState, Over, Phase, Role, TimeInForce};
 
 /// The level from which the ledger assigns any id that is zero, and not only that of a named account.
@@ -146,7 +146,11 @@ impl EnterOrder {
 impl CancelSessionAfter {
     #[inline]
     pub(super) const fn since(&self) -> u32 {
-        if self.lease.is_some() || self.renew_only { LEASES_SINCE } else { 3 }
+        match self {
+            Self { held: true, .. } => HELD_LEASES_SINCE,
+            Self { lease: Some(_), .. } | Self { renew_only: true, .. } => LEASES_SINCE,
+            _ => 3,
+        }
     }
 }
 

@@ -283,6 +283,8 @@ record! {
         1 => pub lease: Option<LeaseId>,
         /// Whether the command is rejected if `lease` has ended, instead of granting it again.
         2 => pub renew_only: bool,
+        /// Whether the leader renews `lease` in its memory from now on. Only a node sets it.
+        3 => pub held: bool,
     }
 }
 

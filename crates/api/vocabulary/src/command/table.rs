@@ -239,6 +239,8 @@ commands! {
     120 => MassQuote(Box<MassQuote>), 5, trading(it.account);
     /// Sets or removes the protection of an account's quotes for one asset.
     121 => SetQuoteProtection(Box<SetQuoteProtection>), 5, trading(it.account);
+    /// Replaces a principal's rate limits.
+    122 => SetRateLimits(Box<SetRateLimits>), 5, ADMIN;
 }
 
 // A proposal holds hundreds of bodies, each as large as the largest variant.

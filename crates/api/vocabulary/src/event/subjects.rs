@@ -191,6 +191,7 @@ impl EventBody {
             | Self::TokenRemoved(_)
             | Self::AccessSet(_)
             | Self::KeyWindowSet(_)
+            | Self::RateLimitsSet(_)
             | Self::RightMissing(_)
             | Self::CommandDenied(_)
             | Self::LegRejected(_)

@@ -59,6 +59,8 @@ record! {
     optional {
         /// The lease, if the timer is a lease's.
         1 => pub lease: Option<LeaseId>,
+        /// Whether the leader renews the lease in its memory, so that `at` is only its earliest end.
+        2 => pub held: bool,
     }
 }
 

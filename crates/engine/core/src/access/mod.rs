@@ -34,6 +34,7 @@ use records::{Grant, Principal, Token, TokenSession};
 use crate::base::LedgerOf;
 use crate::base::slots::{Keyed, KeyedTable, Slab};
 use crate::books::records::Account;
+use crate::command::RateLimits;
 use crate::event::Right;
 use crate::injected_bugs::{self, Bug};
 use crate::table::{HashSeed, Slot};
@@ -67,6 +68,8 @@ impl<P: AccessHooks> Directory for LedgerOf<P> {
 pub struct PrincipalEntry {
     /// The principal's stored record.
     pub principal: Principal,
+    /// The principal's own rate limits.
+    pub rate_limits: RateLimits,
     /// The principal's roles, with the slots of their grant records.
     roles: BTreeMap<(Role, Over), Slot>,
     /// The roles whose grants are grandfathered.
@@ -90,7 +93,7 @@ impl Keyed for PrincipalEntry {
 impl PrincipalEntry {
     fn new(principal: Principal) -> Self {
         let (roles, grandfathered, prefixes, prefix_ids, tokens) = Default::default();
-        Self { principal, roles, grandfathered, prefixes, prefix_ids, tokens }
+        Self { principal, rate_limits: RateLimits::default(), roles, grandfathered, prefixes, prefix_ids, tokens }
     }
 
     /// Returns the principal's roles.
@@ -220,6 +223,8 @@ pub struct Access {
     /// The principals that changed since the last call to [`LedgerOf::take_changed_principals`].
     changed: BTreeSet<PrincipalId>,
     gateway_sessions: GatewaySessions,
+    /// During a restore, the rate limits that wait for their principals.
+    restored_rate_limits: Vec<(PrincipalId, RateLimits)>,
 }
 
 impl Access {
@@ -236,6 +241,7 @@ impl Access {
             prefixes,
             changed,
             gateway_sessions: GatewaySessions::default(),
+            restored_rate_limits: Vec::new(),
         }
     }
 

@@ -230,9 +230,11 @@ impl<P: AccessHooks> LedgerOf<P> {
             Body::ChangeMaterials(it) => one(self.work_order_planner(it.work_order)),
             Body::UndoCompletion(it) => one(self.work_order_planner(it.work_order)),
             Body::AddToken(_) | Body::RemoveToken(_) => one(Some(Required::TokenOwner)),
-            Body::SetRole(_) | Body::SuspendPrincipal(_) | Body::SetKeyWindow(_) | Body::SetAccess(_) => {
-                one(over(Role::Administrator, Over::Everything))
-            }
+            Body::SetRole(_)
+            | Body::SuspendPrincipal(_)
+            | Body::SetRateLimits(_)
+            | Body::SetKeyWindow(_)
+            | Body::SetAccess(_) => one(over(Role::Administrator, Over::Everything)),
             Body::UpdateGatewaySession(it) if it.principal.is_some() => operator(Over::Everything),
             // A drop copy's principal may only read, but its gateway must save the session.
             Body::UpdateGatewaySession(_) => one(Some(Required::AnyRole)),

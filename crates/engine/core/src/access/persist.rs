@@ -58,6 +58,11 @@ impl Access {
             self.principals.push(PrincipalEntry::new(principal));
             self.changed.insert(principal.id);
         }
+        for (id, limits) in std::mem::take(&mut self.restored_rate_limits) {
+            self.principal(id)
+                .ok_or_else(|| restore_error(Table::Principal, id.0, "rate limits of an unknown principal"))?;
+            self.principals[id.0 - 1].rate_limits = limits;
+        }
         let grants = in_order(Table::Grant, rows.grants)?;
         for (slot, grant) in &grants {
             let entry = self.principal(grant.principal);
@@ -96,6 +101,7 @@ impl Access {
         match key {
             PieceKey::Prefix(id) => self.restore_prefix(id, read_value(bytes)?)?,
             PieceKey::TokenSession(token) => _ = self.sessions.insert(token, read_value(bytes)?),
+            PieceKey::RateLimits(id) => self.restored_rate_limits.push((id, read_value(bytes)?)),
             PieceKey::GatewaySession(_) => self.gateway_sessions.insert(read_value(bytes)?),
             _ => unreachable!("{key:?} is not a key of access control"),
         }

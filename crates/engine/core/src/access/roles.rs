@@ -1,10 +1,10 @@
-//! Applies the commands that manage roles and suspensions.
+//! Applies the commands that manage roles, suspensions and rate limits.
 
 use super::hooks::AccessHooks;
 use super::records::{Grant, Principal};
 use super::{Access, PrincipalEntry};
-use crate::base::{BrokenInvariant, Context, LedgerOf, PRINCIPALS_MAX, ensure};
-use crate::command::{SetAccess, SetRole, SuspendPrincipal};
+use crate::base::{BrokenInvariant, Context, LedgerOf, PRINCIPALS_MAX, PieceKey, ensure};
+use crate::command::{RateLimits, SetAccess, SetRateLimits, SetRole, SuspendPrincipal};
 use crate::event::{AccessSet, EventBody, PrincipalSuspended, Right, RoleSet};
 use crate::rejection::Rejection;
 use crate::state::Table;
@@ -166,6 +166,16 @@ impl<P: AccessHooks> LedgerOf<P> {
         if suspended {
             self.end_sessions(slot, cx);
         }
+        Ok(())
+    }
+
+    pub(crate) fn set_rate_limits(&mut self, set: &SetRateLimits, cx: &mut Context<'_>) -> Result<(), Rejection> {
+        let slot = self.access.require_principal(set.principal)?;
+        let principal = self.access.principals[slot].principal.id;
+        self.access.principals[slot].rate_limits = set.limits;
+        self.access.changed.insert(principal);
+        self.put_pieces(PieceKey::RateLimits(principal), Some(&set.limits).filter(|it| **it != RateLimits::default()));
+        self.emit(EventBody::RateLimitsSet(Box::new(*set)), cx);
         Ok(())
     }
 

@@ -4,7 +4,7 @@ use super::plant_keys::{BlockKey, OriginKey, ReceiverKey, ValueKey};
 use super::venue_keys::{CaptureKey, ControlKey, TermsKey};
 use crate::codec::{record, tagged};
 use crate::command::{PolicyKey, WorkCentreKey};
-use crate::types::{AccountId, AssetId, CommandId, PrefixId, PurchaseId, Sequence, WorkOrderId};
+use crate::types::{AccountId, AssetId, CommandId, PrefixId, PrincipalId, PurchaseId, Sequence, WorkOrderId};
 
 tagged! {
     /// The key of a value that is stored in pieces.
@@ -65,6 +65,8 @@ tagged! {
         35 => Allocations(ReceiverKey),
         /// Marks an offset account. See `books/goods.rs`.
         40 => OffsetAccount(AccountId),
+        /// The [`RateLimits`](crate::command::RateLimits) of a principal.
+        41 => RateLimits(PrincipalId),
     }
 }
 

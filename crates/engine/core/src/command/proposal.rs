@@ -4,7 +4,7 @@ use super::{CallerRun, Command, ResolvedCommand};
 use crate::archive_records::ArchiveStep;
 use crate::codec::{Decode, DecodeError, Encode, Input, Output, Reader, record};
 use crate::event::Record;
-use crate::types::{PrincipalId, Term, Timestamp};
+use crate::types::{AccountId, LeaseId, PrincipalId, Term, Timestamp};
 
 /// The payload of one log entry: a timestamp and commands from any number of clients. A proposal without commands is a
 /// tick, which only processes due deadlines.
@@ -34,6 +34,21 @@ pub struct Proposal {
     /// Whether the leader may recently have been unable to commit renewals. A lease that is due is then extended once.
     /// Requires feature level 4.
     pub follows_stall: bool,
+    /// The leases that the leader no longer renews in its memory. Requires feature level 5.
+    pub lapses: Vec<LeaseLapse>,
+}
+
+record! {
+    /// The end of a lease's renewals in the leader's memory.
+    #[derive(Copy)]
+    pub struct LeaseLapse {
+        /// The account.
+        pub account: AccountId,
+        /// The lease.
+        pub lease: LeaseId,
+        /// One timeout after the last renewal.
+        pub ends_at: Timestamp,
+    }
 }
 
 /// The bits of the flags byte. The flags indicate which optional fields are encoded between a proposal's time and its
@@ -49,10 +64,12 @@ const HAS_ATTACHED: u8 = 16;
 const HAS_RESOLVED: u8 = 32;
 /// The flag that indicates that [`Proposal::coarse`] follows the resolved command.
 const HAS_COARSE: u8 = 64;
-/// The flag that indicates that a second flags byte ends the proposal.
+/// The flag that indicates that a second flags byte follows.
 const HAS_MORE_FLAGS: u8 = 128;
-/// The only bit of the second flags byte.
+/// The bits of the second flags byte.
 const FOLLOWS_STALL: u8 = 1;
+/// The flag that indicates that [`Proposal::lapses`] follows the second flags byte.
+const HAS_LAPSES: u8 = 2;
 
 impl Encode for Proposal {
     fn encode<O: Output>(&self, out: &mut O) {
@@ -65,7 +82,7 @@ impl Encode for Proposal {
             | bit(!self.attached.is_empty(), HAS_ATTACHED)
             | bit(self.resolved.is_some(), HAS_RESOLVED)
             | bit(!self.coarse.is_empty(), HAS_COARSE)
-            | bit(self.follows_stall, HAS_MORE_FLAGS)]);
+            | bit(self.follows_stall || !self.lapses.is_empty(), HAS_MORE_FLAGS)]);
         self.ticket.iter().for_each(|ticket| ticket.encode(out));
         self.level.iter().for_each(|level| level.encode(out));
         self.archive.iter().for_each(|step| step.encode(out));
@@ -80,9 +97,19 @@ impl Encode for Proposal {
         if !self.coarse.is_empty() {
             self.coarse.encode(out);
         }
-        if self.follows_stall {
-            out.put(&[FOLLOWS_STALL]);
-        }
+        encode_lease_fields(self.follows_stall, &self.lapses, out);
+    }
+}
+
+/// Encodes the second flags byte and its fields, unless there are none.
+fn encode_lease_fields(follows_stall: bool, lapses: &[LeaseLapse], out: &mut impl Output) {
+    let stall = if follows_stall { FOLLOWS_STALL } else { 0 };
+    if !lapses.is_empty() {
+        out.put(&[stall | HAS_LAPSES]);
+        (lapses.len() as u32).encode(out);
+        lapses.iter().for_each(|lapse| lapse.encode(out));
+    } else if follows_stall {
+        out.put(&[stall]);
     }
 }
 
@@ -111,6 +138,7 @@ impl Proposal {
             resolved: None,
             coarse: Vec::new(),
             follows_stall: false,
+            lapses: Vec::new(),
         }
     }
 
@@ -141,9 +169,14 @@ impl Proposal {
             self.coarse = Vec::decode(input)?;
         }
         if has & HAS_MORE_FLAGS != 0 {
-            match u8::decode(input)? {
-                FOLLOWS_STALL => self.follows_stall = true,
-                unknown => return Err(DecodeError::UnknownTag("Proposal", unknown)),
+            let more = u8::decode(input)?;
+            if more & HAS_LAPSES != 0 {
+                self.lapses = Vec::decode(input)?;
+            }
+            self.follows_stall = more & FOLLOWS_STALL != 0;
+            let is_canonical = more > 0 && (more & HAS_LAPSES == 0) == self.lapses.is_empty();
+            if !is_canonical || more > FOLLOWS_STALL | HAS_LAPSES {
+                return Err(DecodeError::UnknownTag("Proposal", more));
             }
         }
         Ok(self)
@@ -226,13 +259,15 @@ pub fn append_coarse(proposal: &mut Vec<u8>, indexes: &[u32]) {
     indexes.iter().for_each(|index| index.encode(proposal));
 }
 
-/// Sets [`Proposal::follows_stall`] in an encoded proposal. Call it after [`append_coarse`].
+/// Sets [`Proposal::follows_stall`] and [`Proposal::lapses`] in an encoded proposal. Call it after [`append_coarse`].
 ///
 /// # Panics
 /// Panics if `proposal` is too short to be an encoded proposal.
-pub fn append_follows_stall(proposal: &mut Vec<u8>) {
-    proposal[Timestamp::BYTES_MIN] |= HAS_MORE_FLAGS;
-    proposal.push(FOLLOWS_STALL);
+pub fn append_lease_fields(proposal: &mut Vec<u8>, follows_stall: bool, lapses: &[LeaseLapse]) {
+    if follows_stall || !lapses.is_empty() {
+        proposal[Timestamp::BYTES_MIN] |= HAS_MORE_FLAGS;
+        encode_lease_fields(follows_stall, lapses, proposal);
+    }
 }
 
 /// A cursor that yields the caller of each command in a proposal.
@@ -323,12 +358,17 @@ mod tests {
         Some(ticket).encode(&mut expected);
         Vec::<Command>::new().encode(&mut expected);
         assert_eq!(Proposal { ticket: Some(ticket), ..Proposal::new(Timestamp(4), Vec::new()) }.to_bytes(), expected);
-        let stalled = Proposal { follows_stall: true, ..Proposal::from_bytes(&expected).expect("a proposal") };
-        let mut bytes = expected.to_vec();
-        append_follows_stall(&mut bytes);
-        assert_eq!(bytes, stalled.to_bytes());
-        assert_eq!(Proposal::from_bytes(&bytes), Ok(stalled));
-        let mut unknown = bytes;
+        let plain = Proposal::from_bytes(&expected).expect("a proposal");
+        let lapse = LeaseLapse { account: AccountId(1), lease: LeaseId(2), ends_at: Timestamp(3) };
+        for (follows_stall, lapses) in [(false, vec![]), (true, vec![]), (false, vec![lapse]), (true, vec![lapse])] {
+            let mut bytes = expected.clone();
+            append_lease_fields(&mut bytes, follows_stall, &lapses);
+            let extended = Proposal { follows_stall, lapses, ..plain.clone() };
+            assert_eq!(bytes, extended.to_bytes());
+            assert_eq!(Proposal::from_bytes(&bytes), Ok(extended));
+        }
+        let mut unknown = expected;
+        append_lease_fields(&mut unknown, true, &[]);
         *unknown.last_mut().expect("the second flags byte") = 128;
         assert_eq!(Proposal::from_bytes(&unknown), Err(DecodeError::UnknownTag("Proposal", 128)));
     }

@@ -9,14 +9,22 @@ use crate::types::Timestamp;
 const DEADLINES_PER_STEP: usize = 1 << 13;
 
 impl Ledger {
-    /// Returns the next time at which work is due: an expiry, a market change, or the triggering of a stop order.
+    /// Returns the next time at which work is due: an expiry, a market change, the triggering of a stop order, or the
+    /// tick that held leases require.
     #[must_use]
     pub fn next_deadline(&self) -> Option<Timestamp> {
         if self.venue.has_unfinished_trading() {
             Some(self.header.time)
         } else {
-            self.deadlines.first().map(|deadline| deadline.at)
+            let first = self.deadlines.first().map(|deadline| deadline.at);
+            first.into_iter().chain(self.venue.next_lease_tick(self.header.time)).min()
         }
+    }
+
+    /// Advances the time without doing what is due. The journal does not show entries that produced no record, so a
+    /// replay of the journal calls this before each entry. It would otherwise mistake an idle time for an outage.
+    pub fn skip_idle_time(&mut self, to: Timestamp) {
+        self.header.time = self.header.time.max(to);
     }
 
     /// Processes the deadlines that are due at the time of a [started](Self::begin) proposal, each in its own record.

@@ -68,6 +68,7 @@ impl Ledger {
             Body::ReturnPurchase(it) => self.return_purchase(it, cx),
             Body::SetRole(it) => self.set_role(it, cx),
             Body::SuspendPrincipal(it) => self.suspend_principal(it, cx),
+            Body::SetRateLimits(it) => self.set_rate_limits(it, cx),
             Body::AddToken(it) => self.add_token(id, it, cx),
             Body::RemoveToken(it) => self.remove_token(it, cx),
             Body::SetAccess(it) => self.set_access(it, cx),

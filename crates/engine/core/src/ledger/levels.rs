@@ -20,6 +20,9 @@ impl Ledger {
             if (from + 1..=to).contains(&Rule::Positions.since()) {
                 self.begin_positions();
             }
+            if (from + 1..=to).contains(&Rule::CrossTradesConverted.since()) {
+                self.begin_cross_trades();
+            }
             if (from + 1..=to).contains(&Rule::HoldsAgeFromChange.since()) {
                 self.begin_early_refunds();
             }

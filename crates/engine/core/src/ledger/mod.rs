@@ -19,7 +19,7 @@ mod rewind;
 use crate::access::{Access, reused_key};
 use crate::base::{Application, Context};
 use crate::books::Books;
-use crate::command::{AddAuditEntry, Body, Callers, Command, Proposal};
+use crate::command::{AddAuditEntry, Annotations, Body, Callers, Command, Proposal};
 use crate::event::{Effects, EventBody, Origin, Outcome, Right};
 use crate::header::TicketInTerm;
 use crate::history::ProposalHistory;
@@ -102,10 +102,11 @@ impl Ledger {
             self.header.ticket = Some(TicketInTerm { term: stamp.term, ticket });
         }
         let stamp = Stamp { time: stamp.time.max(self.header.time), ..stamp };
-        self.header.time = stamp.time;
+        let previous = std::mem::replace(&mut self.header.time, stamp.time);
         let application = Application::new(stamp, proposal.follows_stall);
         let cx = &mut Context::new(&application, effects);
         self.touch(Table::Header, 0);
+        self.lapse_held_leases(proposal, previous, cx);
         // An archive step has no record of its own, so a replay of the journal could not tell its term.
         if proposal.archive.is_none() {
             self.extend_leases_after_election(cx);
@@ -217,25 +218,31 @@ impl Ledger {
     /// Emits the events that end the record of an accepted command.
     #[inline]
     fn finish_command(&mut self, command: &Command, cx: &mut Context<'_>) {
-        self.finish_record(cx);
-        if let Some(annotations) = &command.annotations
-            && let Some(recorded) = annotations.recorded()
-        {
-            if let Some(date) = annotations.effective_date {
-                self.note_effective_date(date, cx);
-            }
-            self.emit(EventBody::Annotated(recorded), cx);
-        }
+        self.finish_annotated(command.annotations.as_ref().and_then(|it| it.recorded()), cx);
     }
 
-    /// Emits the events that result from the current record's movements of goods: consumed demand, blocked stock and
-    /// changes in value. It also runs for records that no command produced, such as expiries, which have no history.
-    #[inline]
+    /// Emits the events that end a record that no command produced, such as an expiry. Such a record has no history.
     fn finish_record(&mut self, cx: &mut Context<'_>) {
+        self.finish_annotated(None, cx);
+    }
+
+    /// Emits the events that result from the current record's movements of goods (consumed demand, blocked stock and
+    /// changes in value), and then its annotations.
+    #[inline]
+    fn finish_annotated(&mut self, mut annotations: Option<Box<Annotations>>, cx: &mut Context<'_>) {
         self.consume_delivered_demand(cx);
         if self.plants.has_locations() {
             self.emit_blocked_stock(cx);
             self.emit_stock_valued(cx);
+        }
+        if let Some(date) = self.take_trade_date(cx) {
+            annotations.get_or_insert_default().effective_date = Some(date);
+        }
+        if let Some(annotations) = annotations {
+            if let Some(date) = annotations.effective_date {
+                self.note_effective_date(date, cx);
+            }
+            self.emit(EventBody::Annotated(annotations), cx);
         }
     }
 

@@ -22,6 +22,7 @@ impl Ledger {
         let from = std::mem::replace(&mut self.header.time, to);
         self.header.closed_through = self.header.closed_through.min(Some(Day(Day::of(to).0 - 1)));
         let earlier = |at: Timestamp| Timestamp(at.0.saturating_sub(by));
+        self.move_held_leases(earlier);
         for timer in self.deadlines.clone() {
             match timer.due {
                 Due::OrdersOf(account) => {
@@ -129,6 +130,7 @@ mod tests {
             session: SessionId(1),
             lease: None,
             renew_only: false,
+            held: false,
             seconds: 60,
         }));
         let Timestamp(end) = exchange.ledger.next_deadline().expect("the auction ends");

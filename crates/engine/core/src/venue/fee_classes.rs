@@ -14,6 +14,7 @@ use crate::base::{FeeClassKey, LedgerOf, TermsKey};
 use crate::command::{FeeRates, FeeSchedule, UnitFees};
 use crate::event::{OrderFees, TradeUnitFees};
 use crate::rejection::Rejection;
+use crate::rules::Rule;
 use crate::table::Slot;
 use crate::types::{OrderId, Price, Quantity, Side};
 
@@ -129,7 +130,7 @@ impl MarketEntry {
 
 impl<P: VenueHooks> LedgerOf<P> {
     /// Returns the class of the rates that the order's account now has in the market. An order that has fills keeps its
-    /// class if either class has fees per unit, because their bounds apply to all of its fills.
+    /// minimum and maximum fee, because they apply to all of its fills.
     #[inline]
     pub(super) fn current_fee_class(&mut self, market: Slot, order: &Order) -> Result<u8, Rejection> {
         let entry = &self.venue.markets[market];
@@ -140,11 +141,14 @@ impl<P: VenueHooks> LedgerOf<P> {
 
     #[cold]
     fn find_fee_class(&mut self, market: Slot, order: &Order) -> Result<u8, Rejection> {
-        let schedule = self.fee_schedule(order.account, order.market).expect("markets are never removed");
-        let has_unit_fees =
-            schedule.unit_fees != UnitFees::default() || self.venue.markets[market].unit_fees(order).is_some();
-        if has_unit_fees && order.filled > Quantity(0) {
-            return Ok(order.fee_class);
+        let mut schedule = self.fee_schedule(order.account, order.market).expect("markets are never removed");
+        let own = self.venue.markets[market].unit_fees(order);
+        if order.filled > Quantity(0) && (schedule.unit_fees != UnitFees::default() || own.is_some()) {
+            if !self.has(Rule::ReplaceKeepsOnlyFeeBounds) {
+                return Ok(order.fee_class);
+            }
+            let UnitFees { minimum, maximum, .. } = own.unwrap_or_default();
+            schedule.unit_fees = UnitFees { minimum, maximum, ..schedule.unit_fees };
         }
         self.venue.markets[market].fees.class_for(schedule).ok_or(Rejection::FeeTiersAboveMax)
     }

@@ -4,6 +4,7 @@
 //! order under a lease that has ended is rejected. No client can renew a lease while there is no leader, so a new leader
 //! gives each lease one timeout from the start of its term. A leader that has stalled without losing its term extends a
 //! lease once. After a long outage the prices of the orders are out of date, so such a *stale* lease ends instead.
+//! While a connection lasts, the leader renews its lease [in memory](super::held_leases).
 //!
 //! A client that chooses its lease's id resumes the lease on a new connection. Any other lease is *anonymous*: a node
 //! assigns its id, which is the same on each connection if the client sends a client id. Without either id, the ledger
@@ -33,7 +34,7 @@ const LEASES_MAX: usize = 1 << 10;
 const GRACE_SECONDS_MAX: u32 = 10;
 
 /// The time after its end from which a lease is stale, in nanoseconds. An election takes far less.
-const STALE_AFTER: u64 = 10_000_000_000;
+pub(super) const STALE_AFTER: u64 = 10_000_000_000;
 
 /// The time for which a node may still renew the lease of a client that has fallen silent, in nanoseconds.
 const SILENT_RENEWALS: u64 = 3_000_000_000;
@@ -59,6 +60,10 @@ record! {
         /// Whether the lease was extended since the last renewal. Repeated stalls must not keep a dead client's orders.
         pub is_extended: bool,
     }
+    optional {
+        /// Whether the leader renews the lease in its memory. `ends_at` is then no deadline.
+        1 => pub is_held: bool,
+    }
 }
 
 record! {
@@ -73,6 +78,11 @@ record! {
 }
 
 impl Lease {
+    /// Returns the successor that remains after a renewal. Only a late renewal shows that the client is alive.
+    pub(super) fn successor_after(&self, renewal: Timestamp) -> Option<Successor> {
+        self.successor.filter(|it| renewal.0.saturating_sub(it.at.0) <= SILENT_RENEWALS)
+    }
+
     /// Returns whether the lease also covers those orders of a session that belong to no lease.
     fn covers(&self, id: LeaseId, session: SessionId) -> bool {
         self.session == session && !self.is_disabled && (id.is_anonymous() || session != SessionId(0))
@@ -83,9 +93,11 @@ impl Lease {
 #[derive(Debug, Default)]
 pub(super) struct Leases {
     pub(super) orders: OrderTags<LeaseId>,
-    by_key: BTreeMap<LeaseKey, Lease>,
+    pub(super) by_key: BTreeMap<LeaseKey, Lease>,
+    /// The leases that are [held](Lease::is_held).
+    pub(super) held: BTreeSet<LeaseKey>,
     /// The term that every enabled lease is known to have. It only saves a search, so it is not stored.
-    common_term: Option<Term>,
+    pub(super) common_term: Option<Term>,
 }
 
 impl Leases {
@@ -110,8 +122,8 @@ impl Leases {
 }
 
 impl LeaseKey {
-    const fn deadline(self, lease: &Lease) -> Deadline {
-        Deadline { at: lease.ends_at, due: Due::Lease(self.account, self.lease) }
+    fn deadline(self, lease: &Lease) -> Option<Deadline> {
+        (!lease.is_held).then_some(Deadline { at: lease.ends_at, due: Due::Lease(self.account, self.lease) })
     }
 }
 
@@ -146,8 +158,7 @@ impl<P: VenueHooks> LedgerOf<P> {
             return Err(Rejection::LeaseEnded);
         }
         let evicted = if before.is_none() { self.venue.lease_to_evict(account, cx)? } else { None };
-        let is_recent = |it: &Successor| self.time().0 - it.at.0 <= SILENT_RENEWALS;
-        let successor = before.and_then(|before| before.successor).filter(is_recent);
+        let successor = before.and_then(|before| before.successor_after(self.time()));
         let lease = Lease {
             session,
             holder: cx.caller,
@@ -157,6 +168,7 @@ impl<P: VenueHooks> LedgerOf<P> {
             successor,
             is_disabled: false,
             is_extended: false,
+            is_held: set.held,
         };
         self.publish_lease(key, lease, cx);
         if let Some((id, evicted)) = evicted {
@@ -184,6 +196,7 @@ impl<P: VenueHooks> LedgerOf<P> {
     /// Disables a session's anonymous leases until their next renewals. They stand for the session's timer.
     pub(super) fn disable_anonymous_leases(&mut self, account: AccountId, session: SessionId, cx: &mut Context<'_>) {
         for (id, lease) in self.venue.terms.leases.anonymous(account, session) {
+            let lease = if lease.is_held { lease.lapsed(lease.end_after(self.time())) } else { lease };
             self.publish_lease(LeaseKey { account, lease: id }, Lease { is_disabled: true, ..lease }, cx);
         }
     }
@@ -224,7 +237,7 @@ impl<P: VenueHooks> LedgerOf<P> {
         }
     }
 
-    fn is_stale(&self, ends_at: Timestamp) -> bool {
+    pub(super) fn is_stale(&self, ends_at: Timestamp) -> bool {
         self.time().0.saturating_sub(ends_at.0) > STALE_AFTER
             && self.has(Rule::LeasesExtendedAtElection)
             && !injected_bugs::is_active(Bug::StaleLeaseExtended)
@@ -312,16 +325,22 @@ impl<P: VenueHooks> LedgerOf<P> {
         self.store_lease(key, Some(Lease { ends_at: moved(lease.ends_at), successor, ..lease }));
     }
 
-    fn publish_lease(&mut self, key: LeaseKey, lease: Lease, cx: &mut Context<'_>) {
+    pub(super) fn publish_lease(&mut self, key: LeaseKey, lease: Lease, cx: &mut Context<'_>) {
         self.store_lease(key, Some(lease));
         let at = (!lease.is_disabled).then_some(lease.ends_at);
-        let set = SessionTimerSet { account: key.account, session: lease.session, at, lease: Some(key.lease) };
+        let set = SessionTimerSet {
+            account: key.account,
+            session: lease.session,
+            at,
+            lease: Some(key.lease),
+            held: lease.is_held,
+        };
         self.emit(EventBody::SessionTimerSet(set), cx);
     }
 
     fn remove_lease(&mut self, key: LeaseKey, session: SessionId, cx: &mut Context<'_>) {
         self.store_lease(key, None);
-        let set = SessionTimerSet { account: key.account, session, at: None, lease: Some(key.lease) };
+        let set = SessionTimerSet { account: key.account, session, at: None, lease: Some(key.lease), held: false };
         self.emit(EventBody::SessionTimerSet(set), cx);
     }
 
@@ -331,17 +350,21 @@ impl<P: VenueHooks> LedgerOf<P> {
     }
 
     pub(super) fn index_lease(&mut self, key: LeaseKey, lease: Option<Lease>) {
-        if let Some(before) = self.venue.terms.leases.by_key.remove(&key) {
-            self.deadlines.remove(&key.deadline(&before));
+        let leases = &mut self.venue.terms.leases;
+        if let Some(deadline) = leases.by_key.remove(&key).and_then(|before| key.deadline(&before)) {
+            self.deadlines.remove(&deadline);
         }
-        self.venue.terms.leases.by_key.extend(lease.map(|lease| (key, lease)));
-        self.deadlines.extend(lease.map(|lease| key.deadline(&lease)));
+        leases.held.remove(&key);
+        let Some(lease) = lease else { return };
+        leases.by_key.insert(key, lease);
+        leases.held.extend(lease.is_held.then_some(key));
+        self.deadlines.extend(key.deadline(&lease));
     }
 }
 
 impl Venue {
     pub(super) fn lease_deadlines(&self) -> impl Iterator<Item = Deadline> {
-        self.terms.leases.by_key.iter().map(|(key, lease)| key.deadline(lease))
+        self.terms.leases.by_key.iter().filter_map(|(key, lease)| key.deadline(lease))
     }
 
     /// Returns the lease that must make room for a new one, if any. A client that often reconnects leaves many leases.
@@ -350,7 +373,7 @@ impl Venue {
             return Ok(None);
         }
         let unused = self.terms.leases.of(account).filter(|(_, it)| it.is_disabled || it.successor.is_some());
-        let evicted = unused.min_by_key(|(_, lease)| lease.ends_at);
+        let evicted = unused.min_by_key(|(_, lease)| (lease.is_held, lease.ends_at));
         let figures = [Figure::MaximumCount(LEASES_MAX as u64)];
         evicted.map(Some).ok_or_else(|| cx.explain(Rejection::SessionTimersAboveMax, figures))
     }
@@ -375,6 +398,7 @@ mod tests {
             seconds,
             lease: Some(lease),
             renew_only: false,
+            held: false,
         })
     }
 

@@ -15,6 +15,7 @@ mod cancel;
 pub(crate) mod capture;
 mod clearing;
 mod control;
+mod cross_trades;
 mod earlier_trades;
 mod entry;
 mod explain;
@@ -22,6 +23,7 @@ mod fee_classes;
 mod fees;
 mod fill_or_kill;
 mod groups;
+mod held_leases;
 mod hooks;
 mod hours;
 mod iceberg;
@@ -61,6 +63,7 @@ mod suspension;
 mod tags;
 mod terms;
 mod tiers;
+mod trade_dates;
 mod trading_day;
 mod trailing;
 mod undo;
@@ -95,6 +98,7 @@ pub use clearing::Clearing;
 pub use control::TradingDay;
 pub use counterfoil_vocabulary::command::InvalidCalendar;
 pub use counterfoil_vocabulary::types::PhaseSetter;
+pub use cross_trades::Conversion;
 pub use earlier_trades::EarlierTrades;
 pub(crate) use hooks::VenueHooks;
 pub use market_positions::TradeTotals;
@@ -130,6 +134,8 @@ pub struct Venue {
     /// The work that matching has counted towards match limits. Only its growth within a command is read, so it is not
     /// stored.
     matches: u64,
+    /// Whether the current record may have a trade whose date is not the UTC day. It only saves a search.
+    may_have_dated_trade: bool,
 }
 
 impl Venue {
@@ -151,6 +157,7 @@ impl Venue {
             position_changes: PositionChanges::default(),
             capture: Capture::default(),
             matches: 0,
+            may_have_dated_trade: false,
         }
     }
 

@@ -44,6 +44,12 @@ pub enum AssetStep {
         mark: Option<FinePrice>,
     },
     Revision(Box<TradeRevision>),
+    /// The gain and the fee of a trade in another currency. Its quantity follows as a transfer at the same mark.
+    CrossTrade {
+        /// The trade in the asset's currency. Its price is not used.
+        deal: Box<Deal>,
+        mark: Option<FinePrice>,
+    },
     /// A revision of a trade from before the asset's first price, which changes the opening quantity by this much.
     OpeningQuantity(i64),
 }
@@ -114,6 +120,11 @@ impl AssetChange {
             AssetStep::Transfer { quantity, mark } => self.transfer(position, *quantity, *mark),
             AssetStep::Reversal { change, undone, mark } => self.reverse(position, *change, *undone, *mark),
             AssetStep::Revision(it) => position.revise(held, it.old, it.new, it.original, self.at),
+            AssetStep::CrossTrade { deal, mark } => {
+                let transfer = self.deal_at(deal.quantity, mark.unwrap_or(position.average.price));
+                position.proceeds = position.proceeds.saturating_add(deal.proceeds.saturating_sub(transfer.proceeds));
+                position.fees = position.fees.saturating_add(deal.fee);
+            }
             AssetStep::OpeningQuantity(change) => {
                 position.revise_opening_quantity(held, *change, self.opening.price, self.whole_unit(), self.at);
             }

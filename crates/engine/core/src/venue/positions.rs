@@ -2,7 +2,8 @@
 //!
 //! An asset is valued in the quote asset of its first price, its *currency*. The balances that exist at that moment
 //! cost that price. Afterwards, a trade in that currency counts at its own price, and every other change of a balance
-//! counts at the mark. A balance gets a record when it first changes, so an asset without a price costs nothing.
+//! counts at the mark. A trade in another currency also has a [gain](super::cross_trades). A balance gets a record when
+//! it first changes, so an asset without a price costs nothing.
 //!
 //! Commands only list these changes. The records are in the [view](super::position_view).
 
@@ -11,6 +12,7 @@ use std::collections::BTreeMap;
 use super::Venue;
 use super::amend::Listing;
 use super::average_cost::{FINE_UNIT, FinePrice, scaled, value};
+use super::cross_trades::Effect;
 use super::earlier_trades::EarlierTrades;
 use super::hooks::VenueHooks;
 use super::markets::{MarketEntry, ReportedPrice};
@@ -39,6 +41,8 @@ pub struct Positions {
     assets: Vec<TradedAsset>,
     /// The last event without positions, if the ledger had markets by then.
     pub(super) upgraded_at: Option<Sequence>,
+    /// The last event before cross trades were converted, if the ledger had markets by then.
+    pub(super) unconverted_through: Option<Sequence>,
 }
 
 #[derive(Debug, Default)]
@@ -84,7 +88,7 @@ impl Deal {
 
 impl MarketEntry {
     /// Returns the price at which positions are valued: the reference price, or else that of the newest reported trade.
-    fn mark(&self) -> Option<Price> {
+    pub(super) fn mark(&self) -> Option<Price> {
         let reported = self.reported.last().filter(|report| **report != FORGOTTEN_REPORTS);
         self.reference_price().or(reported.map(|report| report.price))
     }
@@ -104,7 +108,7 @@ impl MarketEntry {
         i128::from(price) * self.price_unit()
     }
 
-    fn deal(&self, terms: &TradeTerms, side: Side) -> Deal {
+    pub(super) fn deal(&self, terms: &TradeTerms, side: Side) -> Deal {
         let fee = if side == Side::Buy { terms.fees.buyer } else { terms.fees.seller };
         Deal::of(side, terms.quantity.0.cast_signed(), self.fine(terms.price), terms.notional.0, fee.0)
     }
@@ -117,8 +121,13 @@ impl Positions {
     }
 
     #[inline]
-    fn opening(&self, asset: Slot) -> Option<&Opening> {
+    pub(super) fn opening(&self, asset: Slot) -> Option<&Opening> {
         self.assets.get(asset as usize)?.opening.as_ref()
+    }
+
+    /// Returns the markets that have this base asset, oldest first.
+    pub(super) fn markets(&self, asset: Slot) -> &[Slot] {
+        self.assets.get(asset as usize).map_or(&[], |traded| &traded.markets)
     }
 
     /// Returns whether an asset has had a price.
@@ -166,7 +175,7 @@ impl<P: VenueHooks> LedgerOf<P> {
         let Some(&opening) = self.venue.positions.opening(asset).filter(|it| it.currency == entry.market.quote) else {
             return;
         };
-        let Some(mark) = self.venue.mark_of(asset) else {
+        let Some(mark) = self.mark_of(asset) else {
             if old.original > self.venue.positions.upgraded_at.unwrap_or_default()
                 && self.horizons().records < opening.at.plus(1)
                 && !self.venue.has_trades_in(asset, opening.currency)
@@ -208,7 +217,7 @@ impl<P: VenueHooks> LedgerOf<P> {
 
     fn note_marks(&mut self, markets: impl IntoIterator<Item = Slot>) {
         for market in markets {
-            if let Some(price) = self.venue.markets[market].mark() {
+            if let Some(price) = self.mark_for_assets(&self.venue.markets[market]) {
                 self.note_price(market, price);
             }
         }
@@ -244,7 +253,7 @@ impl<P: VenueHooks> LedgerOf<P> {
     /// Applies a transfer that is about to be posted to a balance of a valued asset.
     #[inline(never)]
     pub(crate) fn transfer_position(&mut self, balance: Slot, quantity: i128) {
-        let mark = self.venue.mark_of(self.books.balances().entries[balance].asset);
+        let mark = self.mark_of(self.books.balances().entries[balance].asset);
         self.change_position(balance, AssetStep::Transfer { quantity, mark });
     }
 
@@ -252,7 +261,7 @@ impl<P: VenueHooks> LedgerOf<P> {
     pub(crate) fn position_reversal(&mut self, balance: Slot, change: i64, undone: Option<UndoneEvent>) {
         let asset = self.books.balances().entries[balance].asset;
         if self.venue.positions.is_valued(asset) {
-            self.change_position(balance, AssetStep::Reversal { change, undone, mark: self.venue.mark_of(asset) });
+            self.change_position(balance, AssetStep::Reversal { change, undone, mark: self.mark_of(asset) });
         }
     }
 
@@ -269,6 +278,7 @@ impl<P: VenueHooks> LedgerOf<P> {
             }
             self.store_reported_prices(market);
         }
+        self.position_cross_terms(market, terms, Effect::Adds, at);
         self.change_positions(market, terms, |entry, side| AssetStep::Trade(entry.deal(terms, side)))
     }
 
@@ -285,6 +295,10 @@ impl<P: VenueHooks> LedgerOf<P> {
         if let Some(index) = reported.iter().position(|report| report.original == original) {
             reported.splice(index..=index, new.map(|new| ReportedPrice { original, price: new.price }));
             self.store_reported_prices(market);
+        }
+        self.position_cross_terms(market, &old.terms, Effect::Removes, original);
+        if let Some(new) = new {
+            self.position_cross_terms(market, new, Effect::Adds, original);
         }
         // Queries take the cost of the trades before feature level 4 from the history.
         if Some(original) <= self.venue.positions.upgraded_at {
@@ -332,7 +346,7 @@ impl<P: VenueHooks> LedgerOf<P> {
 
     /// Lists a change of a balance's position, which must precede the posting.
     #[inline]
-    fn change_position(&mut self, balance: Slot, step: AssetStep) {
+    pub(super) fn change_position(&mut self, balance: Slot, step: AssetStep) {
         let entry = &self.books.balances().entries[balance];
         let change = AssetChange {
             before: Holding::from(&entry.balance),
@@ -342,6 +356,26 @@ impl<P: VenueHooks> LedgerOf<P> {
             step,
         };
         self.venue.position_changes.push_of_asset(change, self.undo.is_active());
+    }
+
+    /// Returns the mark that a market gives its base asset.
+    fn mark_for_assets(&self, market: &MarketEntry) -> Option<Price> {
+        market.mark().filter(|_| market.listing != Listing::Delisted || !self.has(Rule::CrossTradesConverted))
+    }
+
+    pub(super) fn mark_of(&self, asset: Slot) -> Option<FinePrice> {
+        self.marking_market(asset).and_then(|market| Some(market.fine(self.mark_for_assets(market)?)))
+    }
+
+    /// Returns the market that gives an asset's mark: the oldest listed one in its currency that has a price or, at feature
+    /// level 4, the newest delisted one. If none has a price, returns the oldest.
+    fn marking_market(&self, asset: Slot) -> Option<&MarketEntry> {
+        let opening = self.venue.positions.opening(asset);
+        let markets = self.venue.positions.markets(asset).iter().map(|slot| &self.venue.markets[*slot]);
+        let mut markets = markets.filter(|entry| opening.is_none_or(|it| it.currency == entry.market.quote));
+        let mut priced = markets.clone().filter(|entry| self.mark_for_assets(entry).is_some());
+        let listed = priced.clone().find(|entry| entry.listing != Listing::Delisted);
+        listed.or_else(|| priced.next_back()).or_else(|| markets.next())
     }
 
     fn whole_unit(&self, asset: Slot) -> u64 {
@@ -375,7 +409,7 @@ impl<P: VenueHooks> LedgerOf<P> {
 
     fn asset_position(&self, balance: &Balance, earlier: &BTreeMap<MarketId, EarlierTrades>) -> Option<AssetPosition> {
         let asset = self.books.assets().slot(balance.asset).expect("assets are never removed");
-        let (market, whole) = (self.venue.marking_market(asset)?, self.whole_unit(asset));
+        let (market, whole) = (self.marking_market(asset)?, self.whole_unit(asset));
         let markets =
             self.venue.positions.assets[asset as usize].markets.iter().map(|slot| &self.venue.markets[*slot].market);
         let in_currency = markets.filter(|other| other.quote == market.market.quote);
@@ -392,7 +426,7 @@ impl<P: VenueHooks> LedgerOf<P> {
         let opening = self.venue.positions.opening(asset).copied().unwrap_or(own);
         let position = stored.unwrap_or_else(|| opening.position(balance.into(), whole));
         let position = earlier.carry_into(opening.revise(position, whole), opening.revised, whole);
-        let (quantity, mark) = (i128::from(balance.posted.0), market.mark());
+        let (quantity, mark) = (i128::from(balance.posted.0), self.mark_for_assets(market));
         let cost = value(quantity, position.average.price, whole);
         Some(AssetPosition {
             asset: balance.asset,
@@ -445,21 +479,6 @@ impl Venue {
     fn has_trades_in(&self, asset: Slot, currency: AssetId) -> bool {
         let mut markets = self.positions.assets[asset as usize].markets.iter().map(|slot| &self.markets[*slot]);
         markets.any(|entry| entry.market.quote == currency && entry.has_trades())
-    }
-
-    fn mark_of(&self, asset: Slot) -> Option<FinePrice> {
-        self.marking_market(asset).and_then(|market| Some(market.fine(market.mark()?)))
-    }
-
-    /// Returns the market that gives an asset's mark: the oldest listed one in its currency that has a price, or else the
-    /// newest delisted one. If none has a price, returns the oldest.
-    fn marking_market(&self, asset: Slot) -> Option<&MarketEntry> {
-        let traded = self.positions.assets.get(asset as usize)?;
-        let markets = traded.markets.iter().map(|slot| &self.markets[*slot]);
-        let mut markets = markets.filter(|entry| traded.opening.is_none_or(|it| it.currency == entry.market.quote));
-        let mut priced = markets.clone().filter(|entry| entry.mark().is_some());
-        let listed = priced.clone().find(|entry| entry.listing != Listing::Delisted);
-        listed.or_else(|| priced.next_back()).or_else(|| markets.next())
     }
 
     /// Returns whether positions are kept in the asset in this slot.

@@ -9,7 +9,7 @@ use super::reservation::reservation;
 use super::unit_fees::{CARRIED_ROUNDING_MAX, FeeTotals, Fill, Party};
 use crate::base::{Context, LedgerOf, OrderKey, TermsKey};
 use crate::command::TradeFees;
-use crate::event::{FeeBasis, OrderFees, SettledTrade, TradeTerms};
+use crate::event::{FeeBasis, OrderFees, SettledTrade, TradeTerms, rounded_up};
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
@@ -76,6 +76,16 @@ fn fee_change(trade: &SettledTrade, market: &MarketEntry, new: Option<&TradeTerm
 }
 
 impl<P: VenueHooks> LedgerOf<P> {
+    /// Returns the part of one side's fee that is due to its order's minimum or maximum, and not to the trade itself.
+    #[must_use]
+    pub fn fee_adjustment(&self, terms: &TradeTerms, side: Side) -> i128 {
+        let market = self.venue.markets.find(terms.market).expect("markets are never removed");
+        bounded_party(terms, side).zip(fee_share(terms, market, side)).map_or(0, |(party, share)| {
+            let before = party.order.accrued;
+            i128::from(share.paid.0) - (rounded_up(before + share.accrued) - rounded_up(before))
+        })
+    }
+
     /// Returns a trade in which the totals of each order with bounds are those of all its other fills that stand.
     pub(super) fn with_other_fills(
         &self,

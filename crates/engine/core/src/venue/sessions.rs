@@ -79,7 +79,7 @@ impl<P: VenueHooks> LedgerOf<P> {
         cx: &mut Context<'_>,
     ) {
         self.set_session_timer(account, session, at);
-        self.emit(EventBody::SessionTimerSet(SessionTimerSet { account, session, at, lease: None }), cx);
+        self.emit(EventBody::SessionTimerSet(SessionTimerSet { account, session, at, lease: None, held: false }), cx);
     }
 
     /// Starts, moves or stops a session timer.
@@ -180,6 +180,7 @@ mod tests {
             seconds,
             lease: None,
             renew_only: false,
+            held: false,
         })
     }
 

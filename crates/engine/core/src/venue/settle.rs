@@ -69,6 +69,7 @@ impl<P: VenueHooks> LedgerOf<P> {
             Side::Sell => (maker_leg, taker_leg),
         };
         self.settle(market, [&buyer, &seller], price, quantity, notional, cx);
+        self.note_trade_date(market);
         let lots = P::moved_lot_count(self);
         self.queue_book_fills(&trade);
         self.emit(EventBody::Trade(trade), cx);
@@ -99,6 +100,11 @@ impl<P: VenueHooks> LedgerOf<P> {
         let quantity = i64::try_from(quantity.0).expect("the quantity was checked at order entry");
         let (paid, mut fees) = (notional + buyer.fee, buyer.fee + seller.fee);
         let valuation = self.valuation_of_trade(market, price);
+        if valuation.is_none() {
+            let deals = [(seller, Side::Sell), (buyer, Side::Buy)];
+            let deals = deals.map(|(leg, side)| (leg.owner, Deal::of(side, quantity, 0, notional, leg.fee)));
+            self.position_cross_trade(market, deals, self.next_sequence());
+        }
         let sale = valuation.map(|price| Deal::of(Side::Sell, quantity, price, notional, seller.fee));
         self.post_traded(seller.reservation_slot, -quantity, seller.hold, sale, cx);
         if (paid, buyer.hold) == (0, 0) || fees < 0 {

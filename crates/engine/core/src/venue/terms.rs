@@ -18,6 +18,7 @@ use crate::base::{
 use crate::codec::Encode;
 use crate::command::UnitFees;
 use crate::rejection::Rejection;
+use crate::rules::POSITIONS_SINCE;
 use crate::types::{AccountId, Code, MarketId, OrderId};
 
 /// The trading terms that do not belong to one market.
@@ -139,7 +140,8 @@ impl<P: VenueHooks> LedgerOf<P> {
                 let slot = market_slot(market)?;
                 self.venue.markets[slot].reported = read_value(bytes)?;
             }
-            TermsKey::UpgradedTo(_) => self.venue.positions.upgraded_at = Some(read_value(bytes)?),
+            TermsKey::UpgradedTo(POSITIONS_SINCE) => self.venue.positions.upgraded_at = Some(read_value(bytes)?),
+            TermsKey::UpgradedTo(_) => self.venue.positions.unconverted_through = Some(read_value(bytes)?),
             TermsKey::Opening(asset) => {
                 let slot = self.books.assets().slot(asset).ok_or("unknown asset")?;
                 self.venue.positions.restore_opening(slot, read_value(bytes)?)?;

@@ -6,7 +6,7 @@ mod goods;
 use std::collections::BTreeMap;
 
 use counterfoil_core::Rejection;
-use counterfoil_core::command::{AccountDescription, Body, Command};
+use counterfoil_core::command::{AccountDescription, Body, Command, LeaseLapse};
 use counterfoil_core::event::{EventBody, Outcome, Record, ValueChange};
 use counterfoil_core::rules::{CALLERS_SINCE, LEVEL_FIRST, LEVEL_NEWEST};
 use counterfoil_core::types::{AccountId, AccountType, StockCause, Timestamp};
@@ -63,6 +63,8 @@ struct Features {
 const PROPOSALS_PER_TERM: u64 = 30;
 /// The number of proposals after which the leader stalls.
 const PROPOSALS_PER_STALL: usize = 4;
+/// The number of proposals after which the leader reports that every other lease has lapsed.
+const PROPOSALS_PER_LAPSE: usize = 7;
 
 /// A core and a model that receive the same commands.
 pub struct Pair {
@@ -87,6 +89,11 @@ impl Pair {
         self.model.elections = self.bench.elections;
         self.bench.follows_stall = self.bench.proposals.len().is_multiple_of(PROPOSALS_PER_STALL);
         self.model.follows_stall = self.bench.follows_stall;
+        let is_lapsing = self.bench.proposals.len().is_multiple_of(PROPOSALS_PER_LAPSE);
+        let lapsing = self.model.leases.iter().filter(|_| is_lapsing).step_by(2);
+        self.bench.lapses =
+            lapsing.map(|it| LeaseLapse { account: it.account, lease: it.id, ends_at: it.ends_at }).collect();
+        self.model.lapses.clone_from(&self.bench.lapses);
     }
 
     /// Proposes generated commands, except those whose result the model does not predict.

@@ -291,7 +291,9 @@ impl Gate {
         let caller = caller.map(|caller| caller.within(span.as_ref().map(OpenSpan::within)));
         // Only the node that the client called delays a quota error. If the leader delayed a forwarded call, that call
         // would occupy a stream of the shared forwarding connection.
-        let pauses = self.quotas.has_limits() && !is_forwarded && caller.as_ref().is_ok_and(|it| it.name().is_some());
+        let is_limited =
+            |it: &Caller| it.name().is_some() && (self.quotas.has_limits() || it.rate_limits() != Default::default());
+        let pauses = !is_forwarded && caller.as_ref().is_ok_and(is_limited);
         let pause = pauses.then(|| client_timeout.map_or(QUOTA_PAUSE, |time| QUOTA_PAUSE.min(time / 2)));
         let admission =
             verdict.and(caller).and_then(|caller| self.admission(method, request, caller, link, client_timeout));
@@ -333,13 +335,13 @@ impl Gate {
         client_timeout: Option<Duration>,
     ) -> Result<Admission, ApiError> {
         let (_, purpose, kind) = &RPCS[method];
-        let quota = caller.name().and_then(|name| self.quotas.of(name));
+        let quota = caller.name().map(|name| self.quotas.of(name));
         let caller = caller.with_quota(quota.clone());
         let catch_up = catch_up(&RPCS[method], &caller);
         let pending_check = (catch_up != CatchUp::Never).then(|| (catch_up, caller.clone(), purpose.permission()));
         let counts = *purpose != Purpose::Probe;
-        if let Some(quota) = quota.as_ref().filter(|_| counts && *purpose != Purpose::Command) {
-            quota.read()?;
+        if counts && *purpose != Purpose::Command {
+            caller.take_read()?;
         }
         if *kind == Kind::Call {
             let full = || ApiError::Overloaded("calls");

@@ -18,6 +18,7 @@ use crate::compat::Profile;
 use crate::errors::ApiError;
 use crate::metadata::FORWARDED_METADATA;
 use crate::trace::{OpenSpan, SpanContext};
+use counterfoil_core::command::RateLimits;
 use counterfoil_core::event::Right;
 use counterfoil_core::types::{AccountId, CommandId, Over, PlantId, PrincipalId, PrincipalName, Role};
 use counterfoil_net::Peer;
@@ -312,13 +313,19 @@ impl Caller {
     /// # Errors
     /// Returns [`ApiError::Overloaded`] if the caller is over the limit.
     pub fn take(&self, commands: usize) -> Result<(), ApiError> {
-        self.quota.as_ref().map_or(Ok(()), |quota| quota.take(commands))
+        self.quota().map_or(Ok(()), |quota| quota.take(commands))
     }
 
-    /// Returns the quota that the caller's requests are charged to.
+    /// Returns the quota that the caller's requests are charged to, with the principal's current limits.
     #[must_use]
-    pub const fn quota(&self) -> Option<&Arc<Quota>> {
-        self.quota.as_ref()
+    pub fn quota(&self) -> Option<&Arc<Quota>> {
+        self.quota.as_ref().inspect(|quota| quota.follow(self.rate_limits()))
+    }
+
+    /// Returns the principal's own rate limits.
+    #[must_use]
+    pub fn rate_limits(&self) -> RateLimits {
+        self.name().map(|name| self.principals.rate_limits(name)).unwrap_or_default()
     }
 
     /// Charges one read to the caller's rate limit.
@@ -326,7 +333,7 @@ impl Caller {
     /// # Errors
     /// Returns [`ApiError::Overloaded`] if the caller is over the limit.
     pub fn take_read(&self) -> Result<(), ApiError> {
-        self.quota.as_ref().map_or(Ok(()), |quota| quota.read())
+        self.quota().map_or(Ok(()), |quota| quota.read())
     }
 
     /// Returns how long the caller must wait before the rate limit admits more commands.

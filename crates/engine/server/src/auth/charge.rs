@@ -50,7 +50,7 @@ impl Charge {
     /// Returns the cost of a request.
     #[must_use]
     pub fn of(wire: &[pb::Command], caller: &Caller) -> Self {
-        match caller.quota() {
+        match caller.quota().filter(|quota| quota.limits_commands()) {
             None => Self::Nothing,
             Some(quota) if wire.iter().all(is_cancel) && quota.exempts_cancels() => {
                 Self::Cancels(ExemptCancels { quota: Arc::clone(quota), futile: wire.len() })

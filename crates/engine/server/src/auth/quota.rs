@@ -9,6 +9,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::errors::ApiError;
 pub use crate::limits::QuotaConfig;
+use counterfoil_core::command::RateLimits;
 use counterfoil_core::types::PrincipalName;
 use counterfoil_machine::Instant;
 
@@ -29,6 +30,8 @@ pub struct Quotas {
 /// The quota of one principal.
 #[derive(Debug)]
 pub struct Quota {
+    /// The limits of a principal that has none of its own.
+    config: QuotaConfig,
     calls: Arc<Semaphore>,
     streams: Arc<Semaphore>,
     commands: Rate,
@@ -42,7 +45,7 @@ pub struct Quota {
 #[derive(Debug)]
 struct Rate {
     /// The cost of one unit in nanoseconds, or 0 if there is no limit.
-    interval: u64,
+    interval: AtomicU64,
     began: Instant,
     /// The time at which past usage is paid off, on the clock of [`Self::now`].
     paid_off_at: AtomicU64,
@@ -57,23 +60,20 @@ impl Quotas {
         Self { config, used: Mutex::default() }
     }
 
-    /// Returns whether any limit is set.
+    /// Returns whether the configuration sets any limit.
     #[must_use]
     pub fn has_limits(&self) -> bool {
         self.config != QuotaConfig::default()
     }
 
-    /// Returns this principal's quota, or `None` if no limit is set.
-    pub fn of(&self, name: PrincipalName) -> Option<Arc<Quota>> {
-        if !self.has_limits() {
-            return None;
-        }
+    /// Returns this principal's quota. Even a principal without limits has one, because it can get some at any time.
+    pub fn of(&self, name: PrincipalName) -> Arc<Quota> {
         // No code panics while holding the lock.
         let mut used = self.used.lock().unwrap_or_else(PoisonError::into_inner);
         if used.len() > IDLE_MAX && !used.contains_key(&name) {
             used.retain(|_, quota| Arc::strong_count(quota) > 1 || quota.owes());
         }
-        Some(used.entry(name).or_insert_with(|| Arc::new(Quota::new(self.config))).clone())
+        used.entry(name).or_insert_with(|| Arc::new(Quota::new(self.config))).clone()
     }
 }
 
@@ -81,12 +81,27 @@ impl Quota {
     fn new(config: QuotaConfig) -> Self {
         let permits = |limit| Arc::new(Semaphore::new(if limit == 0 { Semaphore::MAX_PERMITS } else { limit }));
         Self {
+            config,
             calls: permits(config.calls),
             streams: permits(config.streams),
             commands: Rate::new(config.commands_per_second),
             futile_cancels: Rate::new(config.commands_per_second),
             reads: Rate::new(config.reads_per_second),
         }
+    }
+
+    /// Applies the principal's own rate limits.
+    pub fn follow(&self, own: RateLimits) {
+        let commands_per_second = own.commands_per_second.map_or(self.config.commands_per_second, u64::from);
+        self.commands.set(commands_per_second);
+        self.futile_cancels.set(commands_per_second);
+        self.reads.set(own.reads_per_second.map_or(self.config.reads_per_second, u64::from));
+    }
+
+    /// Returns whether the rate of commands is limited.
+    #[must_use]
+    pub fn limits_commands(&self) -> bool {
+        self.commands.interval.load(Ordering::Relaxed) > 0
     }
 
     /// Acquires a permit for a call.
@@ -150,8 +165,20 @@ impl Quota {
 
 impl Rate {
     fn new(per_second: u64) -> Self {
-        let interval = SECOND_NS.checked_div(per_second).unwrap_or(0);
-        Self { interval, began: Instant::now(), paid_off_at: AtomicU64::new(0) }
+        Self { interval: Self::interval_of(per_second).into(), began: Instant::now(), paid_off_at: AtomicU64::new(0) }
+    }
+
+    fn interval_of(per_second: u64) -> u64 {
+        SECOND_NS.checked_div(per_second).unwrap_or(0)
+    }
+
+    /// Sets the limit. A change cancels the debt, so that a higher limit helps at once.
+    fn set(&self, per_second: u64) {
+        let interval = Self::interval_of(per_second);
+        if self.interval.load(Ordering::Relaxed) != interval {
+            self.interval.store(interval, Ordering::Relaxed);
+            self.paid_off_at.store(0, Ordering::Relaxed);
+        }
     }
 
     /// Returns the time in nanoseconds. The clock starts at one second, so a new principal has a full burst allowance.
@@ -171,14 +198,15 @@ impl Rate {
 
     /// Like [`Self::take`], but succeeds as long as the debt of earlier usage is at most `debt_max`.
     fn charge(&self, count: usize, debt_max: Duration) -> bool {
-        if self.interval == 0 {
+        let interval = self.interval.load(Ordering::Relaxed);
+        if interval == 0 {
             return true;
         }
         let now = self.now();
         let take = |until: u64| {
             let from = until.max(now.saturating_sub(SECOND_NS));
             let debt = Duration::from_nanos(until.saturating_sub(now));
-            (debt <= debt_max).then(|| from.saturating_add(self.interval.saturating_mul(count as u64)))
+            (debt <= debt_max).then(|| from.saturating_add(interval.saturating_mul(count as u64)))
         };
         self.paid_off_at.fetch_update(Ordering::Relaxed, Ordering::Relaxed, take).is_ok()
     }
@@ -191,7 +219,7 @@ mod tests {
     #[test]
     fn quota_limits_only_the_flooding_principal() {
         let quotas = Quotas::new(QuotaConfig { calls: 1, commands_per_second: 1_000, ..QuotaConfig::default() });
-        let of = |name| quotas.of(PrincipalName::new(name).expect("valid name")).expect("a limit is set");
+        let of = |name| quotas.of(PrincipalName::new(name).expect("valid name"));
         let permit = of("ann").call().expect("the first call is admitted");
         assert_eq!(of("ann").call().err(), Some(ApiError::Overloaded("concurrent calls for this principal")));
         assert!(of("bob").call().is_ok() && of("ann").stream().is_ok());
@@ -203,7 +231,10 @@ mod tests {
             of("ann").command_rate_delay() > Duration::from_secs(3_600) && of("bob").command_rate_delay().is_zero()
         );
         assert_eq!((of("bob").take(1), of("ann").read()), (Ok(()), Ok(())));
-        assert!(Quotas::default().of(PrincipalName::new("ann").expect("valid name")).is_none());
+        of("ann").follow(RateLimits { commands_per_second: Some(0), reads_per_second: None });
+        assert_eq!([5_000_000, 1].map(|commands| of("ann").take(commands)), [Ok(()), Ok(())]);
+        of("ann").follow(RateLimits::default());
+        assert_eq!([5_000_000, 1].map(|commands| of("ann").take(commands).is_ok()), [true, false]);
     }
 
     #[tokio::test(start_paused = true)]

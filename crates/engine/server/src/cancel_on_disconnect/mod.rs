@@ -4,7 +4,9 @@
 //! the connection or the leader fails. A frozen client's kernel keeps its connection open, so an open session is not
 //! enough: the client must also send data, if only the responses to the node's HTTP/2 pings.
 //!
-//! At feature level 3 a registration is a session timer instead, and at level 2 the account's dead man's switch.
+//! The first renewal is a command that makes the leader hold the lease, and later renewals stay in the leader's memory.
+//! At feature level 4 every renewal is a command. At level 3 a registration is a session timer instead, and at level 2
+//! the account's dead man's switch.
 
 mod renewal;
 mod silence;
@@ -21,17 +23,14 @@ pub use self::silence::SilenceDetector;
 use crate::client_id::ClientId;
 use crate::connection::Activity;
 use crate::errors::ApiError;
-use crate::limits::SESSION_TIMERS_MAX;
+use crate::limits::{HELD_RENEWAL_INTERVAL_MAX, RENEWALS_PER_TIMEOUT, SESSION_TIMERS_MAX};
 use counterfoil_core::command::CancelAllAfter;
-use counterfoil_core::rules::LEASES_SINCE;
-use counterfoil_core::types::LeaseId;
+use counterfoil_core::rules::{HELD_LEASES_SINCE, LEASES_SINCE};
+use counterfoil_core::types::{AccountId, LeaseId};
 use counterfoil_machine::{self as machine, Instant};
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
 use pb::command::Body;
-
-/// Renewals per timeout period, so that one or two may be late.
-const RENEWALS_PER_TIMEOUT: u32 = 3;
 
 /// The first feature level that has session timers.
 const LEVEL_SESSION_TIMERS: u32 = 3;
@@ -107,6 +106,8 @@ pub struct NodeCommands {
     pub commands: Vec<pb::Command>,
     /// The lease of each command.
     pub leases: Vec<Option<LeaseId>>,
+    /// Whether the leader holds the leases that the commands renew.
+    pub holds_leases: bool,
 }
 
 impl NodeCommands {
@@ -327,18 +328,22 @@ impl CancelTimers {
         self.stop_if_empty();
     }
 
-    /// Returns the renewal commands. There are none if no renewal is due, or if the client is silent. Commands that
-    /// disable a timer or a switch are needed only once, but every call returns them until [`Self::note_submitted`] is
-    /// called.
-    pub fn renewals(&mut self, level: u32) -> NodeCommands {
+    /// Returns the renewal commands, or `None` if no renewal is due or the client is silent. A lease needs no command if
+    /// `renew_held`, which receives its timeout in seconds, renews it in memory. Commands that disable a timer or a
+    /// switch are needed only once, but every call returns them until [`Self::note_submitted`] is called.
+    pub fn renewals(
+        &mut self,
+        level: u32,
+        mut renew_held: impl FnMut(AccountId, LeaseId, u32) -> bool,
+    ) -> Option<NodeCommands> {
         let now = Instant::now();
         if self.detector.next_check <= now {
             self.detector.check();
         }
-        let mut renewals = NodeCommands::default();
         if self.detector.is_silent() || self.next_renewal.is_none_or(|due| due > now) {
-            return renewals;
+            return None;
         }
+        let mut renewals = NodeCommands { holds_leases: level >= HELD_LEASES_SINCE, ..NodeCommands::default() };
         let keeps_switches = self.uses_switches && level < LEVEL_SESSION_TIMERS;
         for (&(account_id, session), timer) in &mut self.registered {
             if session.is_none() && self.uses_switches {
@@ -351,12 +356,13 @@ impl CancelTimers {
                 // After an upgrade, a lease replaces the session timer.
                 timer.lease.get_or_insert_with(|| anonymous_lease(self.client, (account_id, session)));
             }
-            if session.is_some() || !keeps_switches {
+            let is_renewed = timer.lease.is_some_and(|lease| renew_held(AccountId(account_id), lease, timer.seconds));
+            if !is_renewed && (session.is_some() || !keeps_switches) {
                 renewals.push(timer.renewal(), timer.lease);
             }
         }
-        self.schedule();
-        renewals
+        self.schedule(level);
+        Some(renewals)
     }
 
     /// Records that the renewals for this feature level were queued.
@@ -364,13 +370,16 @@ impl CancelTimers {
         self.uses_switches &= level < LEVEL_SESSION_TIMERS;
         self.registered.retain(|_, command| command.seconds > 0);
         self.first_lease_end = self.registered.values().filter_map(lease_end).min();
-        self.schedule();
+        self.schedule(level);
     }
 
-    fn schedule(&mut self) {
+    fn schedule(&mut self, level: u32) {
         // Treat a timeout of zero (a timer to disable) as one second, so that an overloaded node does not retry in a
         // busy loop.
         self.next_renewal = self.registered.values().map(|command| command.seconds.max(1)).min().map(renewal_time);
+        if level >= HELD_LEASES_SINCE {
+            self.next_renewal = self.next_renewal.min(Some(Instant::now() + HELD_RENEWAL_INTERVAL_MAX));
+        }
     }
 }
 

@@ -3,10 +3,12 @@
 use tonic::Status;
 
 use super::{CancelTimers, NodeCommands};
-use crate::auth::authenticate::Caller;
+use crate::auth::authenticate::{Caller, Permission};
 use crate::batch::{SessionTerms, session_batch};
 use crate::errors::ApiError;
 use crate::sequencer::{Lane, PendingOutcome, Sequencer};
+use counterfoil_core::event::Right;
+use counterfoil_core::types::{AccountId, LeaseId, Over, Role};
 
 /// The parts of a session that renew its cancel-on-disconnect timers.
 pub(crate) struct Renewal<'a> {
@@ -27,17 +29,22 @@ impl Renewal<'_> {
             return;
         }
         let level = self.caller.access_policy().level;
-        let renewals = timers.renewals(level);
-        if renewals.commands.is_empty() {
-            return;
-        }
+        let renew_held = |account, lease, seconds| self.renew_held(account, lease, seconds);
+        let Some(renewals) = timers.renewals(level, renew_held) else { return };
         if let Err(api_error) = self.sequencer.check_serving() {
             self.ended.get_or_insert(Err(api_error.into()));
             return;
         }
-        if submit_own(self.sequencer, self.caller, renewals, None).is_ok() {
+        if renewals.commands.is_empty() || submit_own(self.sequencer, self.caller, renewals, None).is_ok() {
             timers.note_submitted(level);
         }
+    }
+
+    /// Renews a lease in the leader's memory, unless that requires a command. The ledger rejects the command of a
+    /// principal that may no longer trade, so its lease ends.
+    fn renew_held(&self, account: AccountId, lease: LeaseId, seconds: u32) -> bool {
+        let to_trade = Permission::Right(Right { role: Role::Trader, over: Over::Account(account) });
+        self.caller.check(to_trade).is_ok() && self.sequencer.renew_held_lease(account, lease, seconds)
     }
 
     /// Keeps renewing the timers until `response` is ready. The original result of a retried command may be in the
@@ -58,12 +65,12 @@ impl Renewal<'_> {
 pub(crate) fn submit_own(
     sequencer: &Sequencer,
     caller: &Caller,
-    NodeCommands { commands, leases }: NodeCommands,
+    NodeCommands { commands, leases, holds_leases }: NodeCommands,
     lane: Option<&Lane>,
 ) -> Result<PendingOutcome, ApiError> {
     // The rate limit must not drop a renewal, because that would cancel the orders of a connected client.
     let caller = caller.prepaid(commands.len());
-    let terms = SessionTerms { leases: &leases, owner: None };
+    let terms = SessionTerms { leases: &leases, holds_leases, owner: None };
     let (batch, _) = session_batch(commands, terms, usize::MAX, &caller, || sequencer.now())?;
     sequencer.submit(batch, lane)
 }

@@ -14,6 +14,11 @@ fn send(timers: &mut CancelTimers, body: Body, level: u32) -> Body {
     commands[0].body.take().expect("a body")
 }
 
+/// Returns the renewal commands that are due, for a leader that holds no lease.
+fn logged_renewals(timers: &mut CancelTimers, level: u32) -> Vec<pb::Command> {
+    timers.renewals(level, |_, _, _| false).unwrap_or_default().commands
+}
+
 /// Returns the renewals of the next `seconds` seconds.
 async fn run(timers: &mut CancelTimers, seconds: u64, level: u32, responds: bool) -> Vec<Body> {
     let (end, mut bodies) = (Instant::now() + Duration::from_millis(seconds * 1_000 + 10), Vec::new());
@@ -21,7 +26,7 @@ async fn run(timers: &mut CancelTimers, seconds: u64, level: u32, responds: bool
         if responds {
             timers.detector.activity.note_read();
         }
-        let renewals = timers.renewals(level).commands;
+        let renewals = logged_renewals(timers, level);
         if !renewals.is_empty() {
             timers.note_submitted(level);
         }
@@ -70,8 +75,8 @@ async fn a_disabling_command_is_repeated_until_it_is_submitted() {
             send(&mut timers, body, level);
         }
         tokio::time::advance(Duration::from_secs(1)).await;
-        assert_eq!(timers.renewals(3).commands[0].body.as_ref(), Some(&disabling));
-        assert_eq!(timers.renewals(3).commands, [], "the retry waits");
+        assert_eq!(logged_renewals(&mut timers, 3)[0].body.as_ref(), Some(&disabling));
+        assert_eq!(logged_renewals(&mut timers, 3), [], "the retry waits");
         let later = run(&mut timers, 3, 3, true).await;
         assert_eq!(later.iter().filter(|body| **body == disabling).count(), 1);
     }

@@ -35,5 +35,7 @@ pub fn fill(trade: &SettledTrade, time: Timestamp, account: AccountId) -> pb::Fi
         report_id: trade.report.0,
         corrects_trade_id: trade.corrects.0,
         cancelled: false,
+        fee_adjustment: None,
+        adjusts_trade_id: 0,
     }
 }

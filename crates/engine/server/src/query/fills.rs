@@ -1,18 +1,18 @@
-//! An account's fills: its own side of each trade.
+//! An account's fills: its own side of each trade, and the fees that cancellations did not refund.
 
 use std::ops::RangeInclusive;
 
 use super::Queries;
 use super::trades::creation;
-use super::walk::page_within;
+use super::walk::page_of_items;
 use crate::convert::executions::fill;
 use crate::errors::ApiError;
-use crate::history::{HistoryReader, Keys, ReadFault};
+use crate::history::{EventReader, HistoryReader, Keys, ReadFault};
 use crate::paging::PageQuery;
-use counterfoil_core::event::{EventBody, SettledTrade};
-use counterfoil_core::types::{AccountId, MarketId, Sequence, Timestamp};
-use counterfoil_core::{Ledger, Record};
-use counterfoil_proto::convert::request;
+use counterfoil_core::Ledger;
+use counterfoil_core::event::{EventBody, SettledTrade, TradeTerms};
+use counterfoil_core::types::{AccountId, MarketId, Sequence, Side, Timestamp};
+use counterfoil_proto::convert::request::{self, Consistency};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 
@@ -35,12 +35,64 @@ impl Queries {
             let first = before(from_time)?.plus(1).max(reading.first_since(created));
             page_of_fills(reading, (account, market), &page, first..=end, indexed_after)
         };
-        let (mut fills, next_page_token) = self.history.read_available(read).await?;
-        let cancelled = self.cancelled_among(fills.iter().map(|fill| fill.trade_id).collect(), last).await?;
-        for fill in &mut fills {
-            fill.cancelled = cancelled.contains(&fill.trade_id);
-        }
+        let (entries, next_page_token) = self.history.read_available(read).await?;
+        let complete = move |ledger: &Ledger| entries.iter().map(|it| it.completed(account, last, ledger)).collect();
+        let fills = self.reads.inspect(Consistency::Stale, complete).await?.value;
         Ok(pb::ListFillsResponse { fills, next_page_token, position: Some(exists.position) })
+    }
+}
+
+/// A fill as the history shows it.
+#[derive(Debug, PartialEq)]
+struct Entry {
+    fill: pb::Fill,
+    /// The trade's terms, or `None` if the entry is only a fee adjustment.
+    terms: Option<TradeTerms>,
+}
+
+impl Entry {
+    /// Returns the account's entry for an event, if it has one in this market.
+    fn read(
+        events: &mut EventReader<'_>,
+        sequence: Sequence,
+        (account, market): (AccountId, Option<MarketId>),
+    ) -> Result<Option<Self>, ReadFault> {
+        let (record, body, _) = events.event(sequence)?;
+        let time = record.stamp.time;
+        let is_listed = |trade: &SettledTrade| market.is_none_or(|market| market == trade.terms.market);
+        let EventBody::TradeCancelled(cancelled) = body else {
+            let trade = SettledTrade::of(sequence, time, body).filter(is_listed);
+            return Ok(trade.map(|trade| Self { fill: fill(&trade, time, account), terms: Some(trade.terms) }));
+        };
+        let Some(trade) = Some(cancelled.trade).filter(|it| is_listed(it) && it.terms.has_bounds()) else {
+            return Ok(None);
+        };
+        let (record, body, _) = events.event(trade.id)?;
+        let charged = SettledTrade::of(trade.id, record.stamp.time, body).ok_or(ApiError::Faulty)?;
+        let refunded = fill(&trade, time, account);
+        let fee = fill(&charged, time, account).fee.saturating_sub(refunded.fee);
+        let fill = pb::Fill {
+            trade_id: sequence.0,
+            adjusts_trade_id: trade.id.0,
+            corrects_trade_id: 0,
+            quantity: 0,
+            notional: 0,
+            fee,
+            fee_adjustment: Some(fee),
+            ..refunded
+        };
+        Ok((fee != 0).then_some(Self { fill, terms: None }))
+    }
+
+    /// Adds what only the state shows, as of event `last`.
+    fn completed(&self, account: AccountId, last: Sequence, ledger: &Ledger) -> pb::Fill {
+        let Some(terms) = &self.terms else { return self.fill };
+        let adjustment = ledger.fee_adjustment(terms, if account == terms.buyer { Side::Buy } else { Side::Sell });
+        pb::Fill {
+            cancelled: ledger.trade_cancellation(Sequence(self.fill.trade_id)).is_some_and(|(at, _)| at <= last),
+            fee_adjustment: terms.has_bounds().then(|| i64::try_from(adjustment).unwrap_or(i64::MIN)),
+            ..self.fill
+        }
     }
 }
 
@@ -51,14 +103,10 @@ fn page_of_fills(
     page: &PageQuery,
     range: RangeInclusive<Sequence>,
     indexed_after: Sequence,
-) -> Result<(Vec<pb::Fill>, String), ReadFault> {
-    let convert_event = |record: &Record, sequence, body: &EventBody| {
-        let trade = SettledTrade::of(sequence, record.stamp.time, body)?;
-        market.is_none_or(|market| market == trade.terms.market).then(|| fill(&trade, record.stamp.time, account))
-    };
-    let in_market = market.map(|market| HistoryKey::FillsOf(account, market));
-    let keys = Keys::narrowed(HistoryKey::TradesOf(account), in_market, indexed_after);
-    page_within(reading, keys, page, range, convert_event)
+) -> Result<(Vec<Entry>, String), ReadFault> {
+    let in_market = market.map(|market| [HistoryKey::FillsOf(account, market), HistoryKey::CancellationsOf(account)]);
+    let keys = Keys::narrowed(HistoryKey::TradesOf(account), in_market.into_iter().flatten(), indexed_after);
+    page_of_items(reading, keys, page, range, |events, sequence| Entry::read(events, sequence, (account, market)))
 }
 
 #[cfg(test)]
@@ -82,8 +130,11 @@ mod tests {
                 })
             };
             let (scanned, scan_reads) = list(u64::MAX).await;
-            assert!(scanned.iter().any(|it| it.report_id > 0) && scanned.iter().any(|it| it.corrects_trade_id > 0));
-            for boundary in [0, scanned[scanned.len() / 2].trade_id] {
+            assert!(
+                scanned.iter().any(|it| it.fill.report_id > 0)
+                    && scanned.iter().any(|it| it.fill.corrects_trade_id > 0)
+            );
+            for boundary in [0, scanned[scanned.len() / 2].fill.trade_id] {
                 let (found, reads) = list(boundary).await;
                 assert_eq!(found, scanned);
                 assert!(reads < scan_reads);

@@ -9,7 +9,7 @@ use crate::paging::{Cursor, PageQuery};
 use counterfoil_core::Ledger;
 use counterfoil_core::command::UnitFees;
 use counterfoil_core::event::{EventBody, TradeReport};
-use counterfoil_core::types::{AccountId, Sequence};
+use counterfoil_core::types::{AccountId, LeaseId, Sequence};
 use counterfoil_proto::convert::{ToWire, request};
 use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
@@ -94,12 +94,11 @@ impl Queries {
         let id = request::account_id(req.account_id, "account_id")?;
         let find = move |ledger: &Ledger| {
             let cancel_all_at = ledger.account(id)?.cancel_all_at.map_or(0, |at| at.0);
-            let timers = ledger.session_timers(id).map(|(session, at)| (0, session, at));
-            let leases = ledger.leases(id).map(|(lease, session, at)| (lease.0, session, at));
-            let sessions = timers.chain(leases).map(|(lease_id, session, at)| pb::SessionTimer {
-                session_id: session.0,
-                cancel_at: at.0,
-                lease_id,
+            let timers = ledger.session_timers(id).map(|(session, at)| (LeaseId(0), session, at));
+            let sessions = timers.chain(ledger.leases(id)).map(|(lease, session, at)| {
+                let held_end = ledger.held_lease_end(id, lease);
+                let cancel_at = held_end.unwrap_or(at).0;
+                pb::SessionTimer { session_id: session.0, cancel_at, lease_id: lease.0, held: held_end.is_some() }
             });
             Some((cancel_all_at, sessions.collect()))
         };

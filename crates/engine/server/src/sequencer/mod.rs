@@ -6,13 +6,15 @@
 //!
 //! The node runs the single [`SequencerTask`], and [`Sequencer`] is its handle. `batch` holds a request's encoded
 //! commands, `delayed` queues the requests that wait for a read of the history, `batching` builds proposals, and `lane`
-//! keeps a session's requests in order. `stalls` detects the times in which no lease could be renewed.
+//! keeps a session's requests in order. `stalls` detects the times in which no lease could be renewed, and
+//! `held_leases` has the renewals that are not logged.
 
 mod attach;
 mod batch;
 mod batching;
 mod delayed;
 mod exclusive;
+mod held_leases;
 mod lane;
 mod stalls;
 
@@ -33,6 +35,7 @@ use tokio::time::{Sleep, sleep};
 
 use self::batching::{Batcher, Request, Shares};
 use self::delayed::Intake;
+use self::held_leases::HeldLeases;
 use self::stalls::StallDetector;
 use crate::counters::RequestCounters;
 use crate::endings::EndedOrders;
@@ -41,9 +44,9 @@ use crate::limits::SequencerConfig;
 use crate::load::Load;
 use crate::lots::LotResolver;
 use crate::pool::Pool;
-use counterfoil_core::command::{Ticket, append_follows_stall};
+use counterfoil_core::command::{Ticket, append_lease_fields};
 use counterfoil_core::rules::{CALLERS_SINCE, LEASES_SINCE};
-use counterfoil_core::types::{Term, Timestamp};
+use counterfoil_core::types::{AccountId, LeaseId, Term, Timestamp};
 use counterfoil_machine::Instant;
 use counterfoil_replication::{Applied, AppliedPosition, Clock, Leadership, NodeId, Pending, Principals, Replica};
 
@@ -110,6 +113,7 @@ pub struct Sequencer {
     endings: EndedOrders,
     clock: Clock,
     stalls: StallDetector,
+    held_leases: HeldLeases,
 }
 
 /// The number of command bytes that one queue permit covers. Most commands are smaller.
@@ -134,6 +138,11 @@ impl Sequencer {
     pub(crate) fn since_stall(&self) -> Option<Duration> {
         let term = self.leadership.borrow().term;
         self.stalls.since_stall(term, self.clock.best_effort())
+    }
+
+    /// Renews a lease in memory. Returns `false` if a command must renew it instead.
+    pub(crate) fn renew_held_lease(&self, account: AccountId, lease: LeaseId, seconds: u32) -> bool {
+        self.now().is_some_and(|now| self.held_leases.renew(account, lease, seconds, now))
     }
 
     /// Returns the resolver of commands' lots.
@@ -238,6 +247,7 @@ pub struct SequencerTask {
     endings: EndedOrders,
     principals: Principals,
     stalls: StallDetector,
+    held_leases: HeldLeases,
 }
 
 /// Creates a sequencer for this replica, with the queue capacity and counters of `load`. It reads the history
@@ -264,6 +274,7 @@ pub(crate) fn sequencer(
         endings: endings.clone(),
         clock: replica.clock().clone(),
         stalls: StallDetector::default(),
+        held_leases: HeldLeases::default(),
     };
     let task = SequencerTask {
         me,
@@ -281,6 +292,7 @@ pub(crate) fn sequencer(
         endings,
         principals: replica.principals(),
         stalls: handle.stalls.clone(),
+        held_leases: handle.held_leases.clone(),
     };
     (handle, task)
 }
@@ -303,6 +315,7 @@ impl SequencerTask {
                         self.broken |= outcome.is_err() && flight.ticket.run == self.ticket.run;
                         if let Ok(applied) = &outcome {
                             self.endings.note(&applied.effects);
+                            self.held_leases.note(&applied.effects);
                             self.note_progress();
                         }
                         self.batcher.settle(flight.shares, &outcome);
@@ -387,8 +400,12 @@ impl SequencerTask {
         let ticket = self.ticket;
         self.ticket.number += 1;
         let (mut bytes, shares) = self.batcher.next_proposal(self.time, (term, ticket), self.records_callers());
-        if self.stalls.since_stall(term, now).is_some() && self.principals.access_policy().level >= LEASES_SINCE {
-            append_follows_stall(&mut bytes);
+        let follows_stall =
+            self.stalls.since_stall(term, now).is_some() && self.principals.access_policy().level >= LEASES_SINCE;
+        append_lease_fields(&mut bytes, follows_stall, &self.held_leases.take_lapses(now));
+        if ticket.number == 0 {
+            // The first proposal of a run makes every held lease lapse.
+            self.held_leases.clear();
         }
         match self.replica.propose(bytes.into()) {
             Ok(pending) => self.in_flight.push_back(InFlightProposal { pending, shares, ticket }),
@@ -460,7 +477,8 @@ impl SequencerTask {
     fn tick_if_due(&mut self) {
         let (Some(now), Some(deadline)) = (self.replica.clock().now(), self.next_deadline()) else { return };
         let is_new_term = self.term != self.leadership.borrow().term;
-        if !self.broken && (is_new_term || self.time_until(deadline, now).is_zero()) {
+        let is_due = is_new_term || self.time_until(deadline, now).is_zero() || self.held_leases.has_lapse(now);
+        if is_due && !self.broken {
             self.propose(now);
         }
     }

@@ -3,7 +3,6 @@
 //! A record's entries never change, because stored indexes are checked against the journal. A new kind of history can therefore
 //! list only the events that a released build cannot have written.
 
-use std::cmp::Ordering;
 use std::collections::BTreeSet;
 
 use super::digests::{LotDigest, TextDigest, TransferTag};
@@ -22,6 +21,7 @@ fn is_audited(body: &EventBody, by: PrincipalId) -> bool {
         | EventBody::TokenRemoved(_)
         | EventBody::AccessSet(_)
         | EventBody::KeyWindowSet(_)
+        | EventBody::RateLimitsSet(_)
         | EventBody::RightMissing(_)
         | EventBody::AuditEntryAdded(_) => true,
         EventBody::LegChanged(leg) => leg.forced,
@@ -250,10 +250,15 @@ fn for_each_annotation(record: RecordView<'_>, annotations: &Annotations, mut no
         note(HistoryKey::Reference(annotations.reference.as_str().into()));
     }
     values(&annotations.metadata).for_each(|value| note(HistoryKey::CommandMetadata(value)));
-    let dated = match record.effective_date().cmp(&Day::of(record.stamp.time)) {
-        Ordering::Less => HistoryKey::Backdated,
-        Ordering::Equal => return,
-        Ordering::Greater => HistoryKey::Postdated,
+    let is_trade = |body: &EventBody| {
+        matches!(body, EventBody::Trade(_) | EventBody::TradeSettled(_) | EventBody::TradeCancelled(_))
+    };
+    let dated = match record.effective_date().0 - Day::of(record.stamp.time).0 {
+        0 => return,
+        -1 if record.bodies().any(is_trade) => HistoryKey::TradedDayBefore,
+        1 if record.bodies().any(is_trade) => HistoryKey::TradedDayAfter,
+        ..0 => HistoryKey::Backdated,
+        1.. => HistoryKey::Postdated,
     };
     let accounts = distinct(record.postings().iter().map(|posting| posting.account));
     accounts.map(Some).chain([None]).for_each(|account| note(dated(account)));

@@ -59,6 +59,11 @@ pub enum HistoryKey {
     Backdated(Option<AccountId>),
     /// Like `Backdated`, for effective dates after the day of recording.
     Postdated(Option<AccountId>),
+    /// Replaces `Backdated` for trades that are dated one day earlier. They are many, and a report reads only those of a
+    /// few days.
+    TradedDayBefore(Option<AccountId>),
+    /// Replaces `Postdated` for trades that are dated one day later.
+    TradedDayAfter(Option<AccountId>),
     /// The `StockValued` events that changed a plant's value of an item for this cause. Each has the running total.
     Value(PlantId, AssetId, ValueStage, StockCause),
     /// The `StockValued` events with changes that this work order caused.

@@ -157,6 +157,8 @@ impl From<HistoryKey> for KeyBytes {
             HistoryKey::TransactionsDated(day) => Self::new(43).with(&day.0.to_be_bytes()),
             HistoryKey::TransactionsDatedIn(block) => Self::new(44).with(&block.to_be_bytes()),
             HistoryKey::DescriptionsOf(account) => Self::new(45).with(&account.0.to_be_bytes()),
+            HistoryKey::TradedDayBefore(account) => Self::new(46).with(&account.unwrap_or_default().0.to_be_bytes()),
+            HistoryKey::TradedDayAfter(account) => Self::new(47).with(&account.unwrap_or_default().0.to_be_bytes()),
             HistoryKey::Lot(asset, number) => Self::new(17).with(&asset.0.to_be_bytes()).with(&number.0.to_be_bytes()),
         }
     }

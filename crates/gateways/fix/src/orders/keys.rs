@@ -83,7 +83,7 @@ pub fn of_record(record: &api::Record) -> &str {
         _ => None,
     });
     // A key of exactly 16 bytes is its own id, and has no annotation.
-    annotated.or_else(|| as_text(&record.command_id)).unwrap_or_default()
+    annotated.filter(|key| !key.is_empty()).or_else(|| as_text(&record.command_id)).unwrap_or_default()
 }
 
 /// Returns the number that tags a session's orders, and is the id of its lease: between 1 and 2^63.

@@ -84,6 +84,7 @@ impl<P: VenueHooks> LedgerOf<P> {
         overdrawn: Vec<BalanceKey>,
         cx: &mut Context<'_>,
     ) -> (Sequence, Option<Sequence>) {
+        self.note_trade_date(market);
         let was_first = self.venue.gave_first_price(market, &trade, cx);
         let position = self.book_position(&trade, corrected.map(|terms| terms.price), cx);
         let newest = position.map(|it| self.venue.newest_trade_after(market, &it, cx));

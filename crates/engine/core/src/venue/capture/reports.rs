@@ -180,6 +180,7 @@ impl<P: VenueHooks> LedgerOf<P> {
             given.hold = given.amount;
         }
         let market = self.venue.markets.slot(report.terms.market).expect("markets are never removed");
+        self.note_trade_date(market);
         let traded = self.position_reported_trade(market, &report.terms).then_some(self.venue.markets[market].base);
         self.position_movements(&movements, traded);
         self.post_movements(movements, cx);

@@ -1,7 +1,8 @@
 //! Parses and prints access control in transcripts. crates/engine/core/tests/golden/README.md describes the notation.
 
 use counterfoil_core::command::{
-    AddAuditEntry, AddToken, Body, RemoveToken, SetAccess, SetKeyWindow, SetRole, SuspendPrincipal,
+    AddAuditEntry, AddToken, Body, RateLimits, RemoveToken, SetAccess, SetKeyWindow, SetRateLimits, SetRole,
+    SuspendPrincipal,
 };
 use counterfoil_core::event::{EventBody, Right};
 use counterfoil_core::types::{AuditAct, Over, PrefixId, PrincipalId, PrincipalName, Role, Text};
@@ -31,6 +32,7 @@ impl Parser<'_, '_> {
             "revoke-token" => self.label().map(|token| Body::RemoveToken(RemoveToken { token })),
             "access" => Ok(Body::SetAccess(SetAccess { enabled: self.eat("on") || !self.eat("off") })),
             "key-window" => self.key_window(),
+            "rate-limits" => self.rate_limits(),
             "audit" => self.audit_entry(),
             _ => return None,
         })
@@ -40,6 +42,13 @@ impl Parser<'_, '_> {
         let principal = self.principal()?;
         let parent = if self.eat("session-of") { Some(self.label()?) } else { None };
         Ok(Body::AddToken(Box::new(AddToken { principal, hash: [7; 32], expires_at: None, parent })))
+    }
+
+    fn rate_limits(&mut self) -> Result<Body> {
+        let principal = self.principal()?;
+        let mut limit = |word| self.eat(word).then(|| self.decimal("a rate", 0).map(|it| it as u32)).transpose();
+        let limits = RateLimits { commands_per_second: limit("commands")?, reads_per_second: limit("reads")? };
+        Ok(Body::SetRateLimits(Box::new(SetRateLimits { principal, limits })))
     }
 
     fn key_window(&mut self) -> Result<Body> {
@@ -126,6 +135,11 @@ pub fn event(body: &EventBody, names: &Names) -> Option<String> {
         EventBody::TokenAdded(it) => format!("token of {}", name(it.principal)),
         EventBody::TokenRemoved(it) => format!("token of {} revoked", name(it.principal)),
         EventBody::AccessSet(it) => format!("access is {}", if it.enabled { "on" } else { "off" }),
+        EventBody::RateLimitsSet(it) => {
+            let [commands, reads] = [it.limits.commands_per_second, it.limits.reads_per_second]
+                .map(|limit| limit.map_or("default".to_owned(), |limit| limit.to_string()));
+            format!("rate limits of {}: commands {commands}, reads {reads}", it.principal)
+        }
         EventBody::KeyWindowSet(it) => {
             format!("key window is {}", it.seconds.map_or("unlimited".to_owned(), |seconds| format!("{seconds}s")))
         }

@@ -146,6 +146,10 @@ impl Transcript {
         }
         let commands = match line.split_once(' ') {
             _ if line == "again" => self.last.clone(),
+            Some(("lapse", lease)) => {
+                self.bench.lapses.push(parse::lapse(lease, &mut self.names, START)?);
+                Vec::new()
+            }
             Some((verb @ ("wait" | "stall"), time)) => {
                 self.bench.follows_stall = verb == "stall";
                 self.now.0 += parse::seconds(time)?;

@@ -2,7 +2,7 @@
 
 use counterfoil_core::command::{
     Body, BuyPurchase, CancelAllAfter, CancelOrder, Command, CreateAccount, CreateAsset, CreateMarket, EnterOrder,
-    MassCancel, NewOrder, OrderRef, OrderTerm, PhaseChange, PostPending, PriceBands, Pricing, ReplaceOrder,
+    LeaseLapse, MassCancel, NewOrder, OrderRef, OrderTerm, PhaseChange, PostPending, PriceBands, Pricing, ReplaceOrder,
     ReverseTransfer, SetAccountAsset, SetAccountState, SetMarketPhase, SetMarketSchedule, SetPriceBands,
     SetTradingLimits, TradingLimits, Transfer, TransferMode, VoidPending,
 };
@@ -37,6 +37,12 @@ pub fn command(line: &str, names: &mut Names, start: Timestamp) -> Result<Comman
     let mut command = Command { id, linked, body, annotations };
     owner.into_iter().for_each(|owner| command.fence(owner));
     Ok(command)
+}
+
+/// Parses the account, the id and the end of a lease that has lapsed.
+pub fn lapse(line: &str, names: &mut Names, start: Timestamp) -> Result<LeaseLapse> {
+    let mut parser = Parser { start, ..Parser::new(line, names) };
+    Ok(LeaseLapse { account: parser.known_account()?, lease: parser.lease()?, ends_at: parser.seconds()? })
 }
 
 pub struct Parser<'a, 'n> {

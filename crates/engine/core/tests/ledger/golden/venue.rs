@@ -207,7 +207,8 @@ impl Parser<'_, '_> {
         let seconds = self.decimal("seconds", 0)? as u32;
         let lease = if self.eat("lease") { Some(self.lease()?) } else { None };
         let renew_only = self.eat("renew-only");
-        Ok(Body::CancelSessionAfter(CancelSessionAfter { account, session, seconds, lease, renew_only }))
+        let held = self.eat("held");
+        Ok(Body::CancelSessionAfter(CancelSessionAfter { account, session, seconds, lease, renew_only, held }))
     }
 
     /// Parses a lease's id: `7` if a client chose it, `client 7` or `anonymous 7`.
@@ -277,6 +278,7 @@ pub fn event(body: &EventBody, names: &Names) -> Option<String> {
         },
         EventBody::SessionTimerSet(it) => {
             let state = it.at.map_or("is off".to_owned(), |at| format!("fires at {}", time(at)));
+            let state = if it.held { "is held".to_owned() } else { state };
             let timer = it.lease.map_or("timer".to_owned(), lease_name);
             format!("{timer} of {} session {} {state}", names.account_name(it.account), it.session)
         }

@@ -140,6 +140,7 @@ fn session_timer(session: SessionId) -> Body {
         seconds: 10,
         lease: None,
         renew_only: false,
+        held: false,
     })
 }
 

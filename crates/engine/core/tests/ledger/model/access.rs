@@ -309,6 +309,7 @@ impl Model {
             | Body::AddToken(_)
             | Body::RemoveToken(_)
             | Body::SetKeyWindow(_)
+            | Body::SetRateLimits(_)
             | Body::SetAccess(_) => need(Role::Administrator, Everything),
             Body::UpdateGatewaySession(it) if it.principal.is_some() => operator(Everything),
             Body::UpdateGatewaySession(_) => {

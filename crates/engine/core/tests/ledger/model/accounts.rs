@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use counterfoil_core::Rejection;
-use counterfoil_core::command::{AccountDescription, AccountRef, ClosePeriod, Command, CreateAccount};
+use counterfoil_core::command::{AccountDescription, AccountRef, Annotations, ClosePeriod, Command, CreateAccount};
 use counterfoil_core::event::{AccountDescribed, EventBody, PeriodClosed};
 use counterfoil_core::types::{AccountId, AccountState, AccountType, AssetKind, Day, Metadata, MetadataEntry};
 
@@ -109,6 +109,26 @@ impl Model {
         }
         let reopens = close.through.map_or(self.closed_through.is_some(), |day| self.is_closed(Day(day.0 + 1)));
         rejections.extend((reopens && !close.reopen).then_some(Rejection::PeriodClosed));
+    }
+
+    /// Returns the annotation that gives a record's trades their trading date, unless that is today.
+    pub(super) fn date_trades(&self, events: &[EventBody]) -> Option<EventBody> {
+        let today = Day::of(self.time);
+        let not_before_today = |market| self.control(market).date.map(|date| date.max(today));
+        let mut date = events
+            .iter()
+            .filter_map(|event| match event {
+                EventBody::Trade(it) => it.trading_date,
+                EventBody::TradeSettled(it) => not_before_today(it.terms.market),
+                EventBody::TradeCancelled(it) => not_before_today(it.trade.terms.market),
+                _ => None,
+            })
+            .max()?;
+        while self.is_closed(date) {
+            date.0 += 1;
+        }
+        let dated = Annotations { effective_date: Some(date), ..Annotations::default() };
+        (self.level >= 5 && date != today).then(|| EventBody::Annotated(Box::new(dated)))
     }
 
     pub(super) fn close_period(&mut self, close: &ClosePeriod) -> EventBody {

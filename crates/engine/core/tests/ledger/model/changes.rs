@@ -31,8 +31,11 @@ impl Model {
             };
         }
         if order.new.pricing != old.new.pricing || order.open > old.open {
-            order.fees =
-                old.payer().terms_after_replace(self.fees_of(order.new.account, order.new.market), old.filled > 0);
+            order.fees = old.payer().terms_after_replace(
+                self.fees_of(order.new.account, order.new.market),
+                old.filled > 0,
+                self.level,
+            );
         }
         order
     }
@@ -163,7 +166,7 @@ impl Model {
         let at = (seconds > 0).then(|| after(self.time, seconds));
         self.session_timers.remove(&(account, session));
         self.session_timers.extend(at.map(|at| ((account, session), at)));
-        EventBody::SessionTimerSet(SessionTimerSet { account, session, at, lease: None })
+        EventBody::SessionTimerSet(SessionTimerSet { account, session, at, lease: None, held: false })
     }
 
     pub(super) fn end_session(&mut self, account: AccountId, session: SessionId) -> Vec<EventBody> {

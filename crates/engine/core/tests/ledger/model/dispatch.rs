@@ -87,6 +87,9 @@ impl Model {
             Body::ReceiveGoods(_) => self.check_goods_receipt(command, &mut rejections),
             Body::RevalueStock(it) => self.check_revalue(it, &mut rejections),
             Body::SetKeyWindow(_) => {}
+            Body::SetRateLimits(it) => {
+                rejections.extend(self.access.id(it.principal).is_none().then_some(Rejection::UnknownPrincipal))
+            }
             Body::UpdateGatewaySession(it) => rejections.extend(self.check_gateway_session(it)),
             Body::CarryOverValue(it) => self.check_stock_key(it.plant, it.item, &mut rejections),
             Body::CreateWorkOrder(_)
@@ -178,6 +181,7 @@ impl Model {
             Body::RevalueStock(it) => vec![EventBody::StockRevalued(it.clone())],
             Body::UpdateGatewaySession(it) => self.update_gateway_session(it),
             Body::SetKeyWindow(it) => vec![EventBody::KeyWindowSet(*it)],
+            Body::SetRateLimits(it) => vec![EventBody::RateLimitsSet(it.clone())],
             Body::CarryOverValue(it) => vec![EventBody::ValueCarriedOver(*it)],
             Body::ReleaseWorkOrder(release) => self.release(release),
             Body::CreateWorkOrder(_)

@@ -16,6 +16,7 @@ pub struct Lease {
     pub id: LeaseId,
     pub ends_at: Timestamp,
     pub superseded_at: Option<Timestamp>,
+    pub is_held: bool,
     successor: LeaseId,
     session: SessionId,
     holder: PrincipalId,
@@ -33,12 +34,24 @@ impl Lease {
     }
 
     fn is_stale(&self, now: Timestamp, level: u32) -> bool {
-        level >= 5 && now.0 > self.ends_at.0 + 10 * SECOND
+        level >= 5 && !self.is_held && now.0 > self.ends_at.0 + 10 * SECOND
     }
 
     fn event(&self, at: Option<Timestamp>) -> EventBody {
         let Self { account, session, id, .. } = *self;
-        EventBody::SessionTimerSet(SessionTimerSet { account, session, at, lease: Some(id) })
+        EventBody::SessionTimerSet(SessionTimerSet {
+            account,
+            session,
+            at,
+            lease: Some(id),
+            held: self.is_held && at.is_some(),
+        })
+    }
+
+    /// Ends the renewals in the leader's memory, of which the last was at this time.
+    fn lapse(&mut self, renewed_at: u64) {
+        (self.is_held, self.ends_at) = (false, Timestamp(renewed_at + self.seconds * SECOND));
+        self.superseded_at = self.superseded_at.filter(|at| renewed_at <= at.0 + 3 * SECOND);
     }
 }
 
@@ -83,6 +96,7 @@ impl Model {
             elections: self.elections,
             is_disabled: false,
             is_extended: false,
+            is_held: set.held,
         };
         if seconds == 0 {
             return vec![lease.event(None)];
@@ -105,10 +119,27 @@ impl Model {
     pub(super) fn disable_leases(&mut self, account: AccountId, session: SessionId) -> Vec<EventBody> {
         let mut events = Vec::new();
         for lease in self.leases.iter_mut().filter(|it| it.id.is_anonymous() && it.stands_for(account, session)) {
+            if lease.is_held {
+                lease.lapse(self.time.0);
+            }
             lease.is_disabled = true;
             events.push(lease.event(None));
         }
         events
+    }
+
+    /// Returns the event for the next held lease that lapses. The previous entry's time is `previous`.
+    pub(super) fn lapse_next_lease(&mut self, previous: Timestamp) -> Option<EventBody> {
+        let last_renewal = |lease: &Lease| {
+            let reported = self.lapses.iter().find(|it| (it.account, it.lease) == (lease.account, lease.id));
+            let is_abandoned =
+                lease.elections < self.elections || self.time.0 > previous.0 + (lease.seconds + 10) * SECOND;
+            reported.map(|it| it.ends_at.0 - lease.seconds * SECOND).or(is_abandoned.then_some(previous.0))
+        };
+        let held = self.leases.iter_mut().filter(|it| it.is_held).filter_map(|it| Some((last_renewal(it)?, it)));
+        let (renewed_at, lease) = held.min_by_key(|(_, it)| (it.account, it.id))?;
+        lease.lapse(renewed_at);
+        Some(lease.event(Some(lease.ends_at)))
     }
 
     /// Returns the event for the next lease that an election has not yet extended. Level 4 waits for the lease's end.

@@ -62,9 +62,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{
-    Command, CommandKey, CreateAsset, CreateMarket, DefineBom, DefineItem, DefinePlant, FeeSchedule, LotResolution,
-    MassCancel, PolicyKey, PriceBands, SetCalendar, StockPolicy, Substitute, Supplier, SupplierPrice, TradingLimits,
-    Transfer, TransferMode, UnitFees,
+    Command, CommandKey, CreateAsset, CreateMarket, DefineBom, DefineItem, DefinePlant, FeeSchedule, LeaseLapse,
+    LotResolution, MassCancel, PolicyKey, PriceBands, SetCalendar, StockPolicy, Substitute, Supplier, SupplierPrice,
+    TradingLimits, Transfer, TransferMode, UnitFees,
 };
 use counterfoil_core::event::{EventBody, FeatureLevelRaised, LegChange, SettledTrade, TradeReport};
 use counterfoil_core::production::records::{LotTerms, Purchase, PurchaseTerms};
@@ -165,6 +165,7 @@ pub struct Model {
     pub elections: u64,
     /// Whether the current proposal follows a stall of the leader.
     pub follows_stall: bool,
+    pub lapses: Vec<LeaseLapse>,
     /// The open trade reports.
     pub reports: BTreeMap<Sequence, TradeReport>,
     /// Every trade, including the cancelled ones.
@@ -273,13 +274,14 @@ pub enum Expected {
 impl Model {
     /// Advances the clock to `time`. Returns the events of each record that deadlines produce.
     pub fn pass_time(&mut self, time: Timestamp) -> Vec<Vec<EventBody>> {
+        let previous = self.time;
         self.time = self.time.max(time);
         self.date = Day::of(self.time);
         let mut records = Vec::new();
         self.quoting.rejections.clear();
-        while let Some(extended) = self.extend_next_lease() {
+        while let Some(moved) = self.lapse_next_lease(previous).or_else(|| self.extend_next_lease()) {
             self.sequence += 1;
-            records.push(vec![extended]);
+            records.push(vec![moved]);
         }
         while let Some((at, due)) = self.next_stale_lease().or(self.next_due()).filter(|(at, _)| *at <= self.time) {
             let mut events = Vec::new();
@@ -331,11 +333,12 @@ impl Model {
         events
     }
 
-    /// Appends the events that end a record: consumed demand, blocked stock and changes in value.
+    /// Appends the events that end a record: consumed demand, blocked stock, changes in value and the date of its trades.
     fn finish_record(&mut self, events: &mut Vec<EventBody>) {
         self.deliver(events);
         events.extend(self.report_blocked_stock());
         events.extend(self.value_record(events));
+        events.extend(self.date_trades(events));
     }
 
     fn next_due(&self) -> Option<(Timestamp, Due)> {
@@ -360,7 +363,7 @@ impl Model {
             .chain(self.phase_deadlines())
             .chain(lots)
             .chain(sessions)
-            .chain(self.leases.iter().map(|it| (it.ends_at, Due::Lease(it.account, it.id))))
+            .chain(self.leases.iter().filter(|it| !it.is_held).map(|it| (it.ends_at, Due::Lease(it.account, it.id))))
             .chain(reports)
             .min()
     }
@@ -433,7 +436,13 @@ impl Model {
             Ok(mut events) => {
                 self.trigger_reached_stops(&mut events);
                 self.finish_record(&mut events);
-                events.extend(command.annotations.as_ref().and_then(|it| it.recorded()).map(EventBody::Annotated));
+                if let Some(mut recorded) = command.annotations.as_ref().and_then(|it| it.recorded()) {
+                    if let Some(EventBody::Annotated(dated)) = events.pop_if(|it| matches!(it, EventBody::Annotated(_)))
+                    {
+                        recorded.effective_date = dated.effective_date;
+                    }
+                    events.push(EventBody::Annotated(recorded));
+                }
                 self.use_gateway_key(command);
                 self.store_result(command, events.len());
                 Expected::Applied(events)

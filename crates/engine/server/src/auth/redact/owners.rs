@@ -243,6 +243,7 @@ pub(super) fn owners(record: &Record, body: &EventBody, postings: &[Posting]) ->
         | Event::TokenRemoved(_)
         | Event::AccessSet(_)
         | Event::KeyWindowSet(_)
+        | Event::RateLimitsSet(_)
         | Event::AuditEntryAdded(_) => Vec::new(),
     }
 }

@@ -19,8 +19,7 @@ use prost::Message as _;
 
 use super::period::Period;
 use super::reports::{
-    Bookmark, Dating, ReportPage, backdated, for_each_record, is_effective_basis, outside, postdated, posted_at,
-    unknown_value,
+    Bookmark, DatedRecords, Dating, ReportPage, for_each_record, is_effective_basis, outside, posted_at, unknown_value,
 };
 use crate::auth::authenticate::Caller;
 use crate::auth::redact::Viewer;
@@ -171,10 +170,11 @@ fn amounts_through(
     let slots: HashMap<_, _> =
         balances.iter().zip(0_usize..).map(|(it, slot)| ((it.account, it.asset), slot)).collect();
     let histories = dated_histories(balances, key.scope == Scope::Everything);
-    // The steps of any other dated record are on the same side of the day.
-    for (dating, range) in [(Dating::Backdated, recorded.plus(1)..=last), (Dating::Postdated, Sequence(1)..=recorded)] {
-        // A report on a few accounts does not pay for a table of the whole ledger.
-        let table = if histories == [None] {
+    let records = DatedRecords::of(reading, through..=through, last)?;
+    for dating in Dating::ALL {
+        let range = records.range(dating)?;
+        // A report on a few accounts, or on one day's trades, does not pay for a table of the whole ledger.
+        let table = if histories == [None] && dating.is_unbounded() {
             dated.covering(reading, dating, &range, last)?
         } else {
             dated.cached(dating, last)
@@ -186,10 +186,7 @@ fn amounts_through(
         }
         let parts = outside(&table.events, &range);
         for (&account, part) in histories.iter().flat_map(|account| parts.clone().map(|part| (account, part))) {
-            let scan = match dating {
-                Dating::Backdated => backdated(reading, account, part, (recorded, through)),
-                Dating::Postdated => postdated(reading, account, part, through),
-            };
+            let scan = records.scan(dating, account, part);
             let counts = |step: &StepKey| step.day <= through && account.is_none_or(|account| account == step.account);
             for_each_record(reading, scan, |record| {
                 for (step, amount) in steps(record, last).filter(|(step, _)| counts(step)) {

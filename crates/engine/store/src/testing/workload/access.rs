@@ -2,8 +2,8 @@
 
 use super::{ISSUER, MONEY, plain, transfer};
 use counterfoil_core::command::{
-    AddAuditEntry, AddToken, Body, Command, RemoveToken, SetAccess, SetKeyWindow, SetRole, SuspendPrincipal,
-    TransferMode,
+    AddAuditEntry, AddToken, Body, Command, RateLimits, RemoveToken, SetAccess, SetKeyWindow, SetRateLimits, SetRole,
+    SuspendPrincipal, TransferMode,
 };
 use counterfoil_core::types::{AccountId, AuditAct, CommandId, Over, PrincipalName, Role, Text};
 
@@ -27,6 +27,7 @@ pub fn access() -> Vec<Command> {
         count: 3,
         node: 1,
     };
+    let limits = RateLimits { commands_per_second: Some(100), reads_per_second: None };
     let bodies = [
         role(administrator, Role::Administrator, Over::Everything),
         role(clerk, Role::Trader, Over::Account(ISSUER)),
@@ -35,6 +36,7 @@ pub fn access() -> Vec<Command> {
         Body::RemoveToken(RemoveToken { token: CommandId(FIRST_ID + 3) }),
         Body::AddToken(Box::new(AddToken { principal: administrator, hash: [8; 32], expires_at: None, parent: None })),
         Body::SetKeyWindow(SetKeyWindow { seconds: Some(365 * 86_400) }),
+        Body::SetRateLimits(Box::new(SetRateLimits { principal: clerk, limits })),
         Body::SetAccess(SetAccess { enabled: true }),
         Body::AddAuditEntry(Box::new(entry)),
         Body::Transfer(transfer(ISSUER, AccountId(1), MONEY, 1, TransferMode::Immediate)),

@@ -89,6 +89,7 @@ fn terms() -> Vec<Body> {
             seconds: 1,
             lease: None,
             renew_only: false,
+            held: false,
         }),
         Body::SuspendMarket(SuspendMarket { market, suspended: true }),
         Body::SuspendMarket(SuspendMarket { market, suspended: false }),

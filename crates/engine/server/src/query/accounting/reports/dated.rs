@@ -25,14 +25,27 @@ const RECORD_BYTES: usize = 512;
 pub enum Dating {
     Backdated,
     Postdated,
+    /// A trade that is backdated by one day.
+    DayBefore,
+    /// A trade that is postdated by one day.
+    DayAfter,
 }
 
 impl Dating {
+    pub const ALL: [Self; 4] = [Self::Backdated, Self::Postdated, Self::DayBefore, Self::DayAfter];
+
+    /// Returns whether the records that matter for a report can be any distance from its period.
+    pub const fn is_unbounded(self) -> bool {
+        matches!(self, Self::Backdated | Self::Postdated)
+    }
+
     /// Returns the history of an account's records with this dating, or of the whole ledger's.
     pub const fn key(self, account: Option<AccountId>) -> HistoryKey {
         match self {
             Self::Backdated => HistoryKey::Backdated(account),
             Self::Postdated => HistoryKey::Postdated(account),
+            Self::DayBefore => HistoryKey::TradedDayBefore(account),
+            Self::DayAfter => HistoryKey::TradedDayAfter(account),
         }
     }
 }
@@ -43,28 +56,49 @@ pub fn outside(covered: &RangeInclusive<Sequence>, range: &RangeInclusive<Sequen
     [first..=last.min(Sequence(covered.start().0 - 1)), first.max(covered.end().plus(1))..=last]
 }
 
-/// Scans the backdated records in a range. It may omit those that follow event `end` and are dated after `through`.
-pub fn backdated(
-    reading: &HistoryReader,
-    account: Option<AccountId>,
-    range: RangeInclusive<Sequence>,
-    (end, through): (Sequence, Day),
-) -> Scan<'_> {
-    let is_later = move |volume: &Volume| {
-        volume.first > end && volume.summary.is_some_and(|it| it.backdated_from.is_none_or(|day| day > through))
-    };
-    Scan::forward(reading, HistoryKey::Backdated(account), range).with_step(INDEX_STEP).skipping(is_later)
+/// The dated records that affect the balances from the end of one day through the end of another. Any other has both of
+/// its dates on the same side of those days.
+pub struct DatedRecords<'a> {
+    reading: &'a HistoryReader,
+    days: RangeInclusive<Day>,
+    /// The last events of the first and the last day.
+    before: Sequence,
+    end: Sequence,
+    /// The report's last event.
+    last: Sequence,
 }
 
-/// Scans the postdated records in a range. It may omit those that are dated on or before `after`.
-pub fn postdated(
-    reading: &HistoryReader,
-    account: Option<AccountId>,
-    range: RangeInclusive<Sequence>,
-    after: Day,
-) -> Scan<'_> {
-    let is_earlier = move |volume: &Volume| volume.summary.is_some_and(|it| it.postdated_through <= Some(after));
-    Scan::forward(reading, HistoryKey::Postdated(account), range).with_step(INDEX_STEP).skipping(is_earlier)
+impl<'a> DatedRecords<'a> {
+    pub fn of(reading: &'a HistoryReader, days: RangeInclusive<Day>, last: Sequence) -> Result<Self, ReadFault> {
+        let before = reading.last_before(days.start().end(), last)?;
+        let end = reading.last_before(days.end().end(), last)?;
+        Ok(Self { reading, days, before, end, last })
+    }
+
+    /// Returns the events that contain the records of one dating.
+    pub fn range(&self, dating: Dating) -> Result<RangeInclusive<Sequence>, ReadFault> {
+        let end_of = |day: &Day, offset| self.reading.last_before(Day(day.0.saturating_add(offset)).end(), self.last);
+        Ok(match dating {
+            Dating::Backdated => self.before.plus(1)..=self.last,
+            Dating::Postdated => Sequence(1)..=self.end,
+            Dating::DayBefore => self.before.plus(1)..=end_of(self.days.end(), 1)?,
+            Dating::DayAfter => end_of(self.days.start(), -1)?.plus(1)..=self.end,
+        })
+    }
+
+    /// Scans a part of a dating's range. It skips the volumes whose summaries show that they have no such record.
+    pub fn scan(&self, dating: Dating, account: Option<AccountId>, part: RangeInclusive<Sequence>) -> Scan<'a> {
+        let (first, through, end) = (*self.days.start(), *self.days.end(), self.end);
+        let is_unaffected = move |volume: &Volume| {
+            volume.summary.is_some_and(|it| match dating {
+                Dating::Backdated | Dating::DayBefore => {
+                    it.backdated_from.is_none_or(|day| day > through && volume.first > end)
+                }
+                Dating::Postdated | Dating::DayAfter => it.postdated_through <= Some(first),
+            })
+        };
+        Scan::forward(self.reading, dating.key(account), part).with_step(INDEX_STEP).skipping(is_unaffected)
+    }
 }
 
 /// Reads the records whose first sequences `scan` yields, and passes each to `visit`. The scan must be in ascending

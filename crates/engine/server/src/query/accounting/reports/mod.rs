@@ -11,7 +11,7 @@ mod past;
 pub(super) mod testing;
 
 pub use cache::ReportCache;
-pub(super) use dated::{Dating, backdated, for_each_record, outside, postdated};
+pub(super) use dated::{DatedRecords, Dating, for_each_record, outside};
 pub use page::{Bookmark, ReportPage};
 pub(super) use past::{posted_at, seek_posted};
 

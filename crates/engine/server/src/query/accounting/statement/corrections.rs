@@ -5,15 +5,14 @@
 //! point.
 
 use std::collections::BTreeMap;
-use std::ops::RangeInclusive;
 
 use super::dated_table::{DatedTables, Step};
 use super::{LineKey, StatementQuery};
 use crate::errors::ApiError;
-use crate::history::{HistoryReader, ReadFault, Scan};
+use crate::history::{HistoryReader, ReadFault};
 use crate::limits::STATEMENT_DATED_MAX;
-use crate::query::accounting::reports::{Dating, backdated, for_each_record, postdated};
-use counterfoil_core::types::{AssetId, Sequence};
+use crate::query::accounting::reports::{DatedRecords, Dating, for_each_record};
+use counterfoil_core::types::AssetId;
 
 /// The backdated and postdated entries that affect a statement. Empty on the recorded basis.
 #[derive(Debug, Default)]
@@ -42,11 +41,14 @@ impl Corrections {
         query: &StatementQuery,
         records: usize,
     ) -> Result<bool, ReadFault> {
-        let ranges = DatedRanges::of(reading, query)?;
-        let outside = |(dating, range)| ranges.scans(dating, tables.cached(query, dating, &range).outside(&range));
-        for scan in ranges.all().into_iter().flat_map(outside) {
-            if scan.with_step(records + 1).take(records + 1).collect::<Result<Vec<_>, _>>()?.len() > records {
-                return Ok(true);
+        let dated = DatedRecords::of(reading, query.eve()..=query.through, query.pinned)?;
+        for dating in Dating::ALL {
+            let range = dated.range(dating)?;
+            for part in tables.cached(query, dating, &range).outside(&range) {
+                let scan = dated.scan(dating, Some(query.account), part);
+                if scan.with_step(records + 1).take(records + 1).collect::<Result<Vec<_>, _>>()?.len() > records {
+                    return Ok(true);
+                }
             }
         }
         Ok(false)
@@ -55,15 +57,16 @@ impl Corrections {
     /// Reads the account's backdated and postdated records.
     pub fn load(reading: &HistoryReader, tables: &DatedTables, query: &StatementQuery) -> Result<Self, ReadFault> {
         let mut corrections = Self::default();
-        let ranges = DatedRanges::of(reading, query)?;
-        for (dating, range) in ranges.all() {
+        let dated = DatedRecords::of(reading, query.eve()..=query.through, query.pinned)?;
+        for dating in Dating::ALL {
+            let range = dated.range(dating)?;
             let table = tables.covering(reading, query, dating, &range)?;
             for (asset, opening, mut steps) in table.of_period(query) {
                 corrections.assets.entry(asset).or_default().opening += opening;
                 steps.try_for_each(|step| corrections.add(asset, step, query))?;
             }
-            for scan in ranges.scans(dating, table.outside(&range)) {
-                for_each_record(reading, scan, |record| {
+            for part in table.outside(&range) {
+                for_each_record(reading, dated.scan(dating, Some(query.account), part), |record| {
                     let mut steps =
                         Step::all(record, query.account).filter(|(asset, _)| query.asset.is_none_or(|it| it == *asset));
                     steps.try_for_each(|(asset, step)| corrections.add(asset, &step, query))
@@ -71,6 +74,7 @@ impl Corrections {
             }
         }
         corrections.keys.sort_unstable();
+        corrections.keys.dedup();
         for AssetCorrections { opening, steps } in corrections.assets.values_mut() {
             steps.sort_unstable();
             let mut total = *opening;
@@ -119,35 +123,5 @@ impl Corrections {
     pub fn bytes(&self) -> usize {
         let of_asset = |asset: &AssetCorrections| size_of_val(asset) + size_of_val(&asset.steps[..]);
         size_of_val(&self.keys[..]) + self.assets.values().map(of_asset).sum::<usize>()
-    }
-}
-
-/// The records that a statement needs. A backdated record from before the period, or a postdated one from after it, has
-/// both of its dates on the same side of the period, so its steps have no effect.
-struct DatedRanges<'a> {
-    reading: &'a HistoryReader,
-    query: &'a StatementQuery,
-    /// The last events before the period and in the period.
-    before: Sequence,
-    end: Sequence,
-}
-
-impl<'a> DatedRanges<'a> {
-    fn of(reading: &'a HistoryReader, query: &'a StatementQuery) -> Result<Self, ReadFault> {
-        let before = reading.last_before(query.eve().end(), query.pinned)?;
-        let end = reading.last_before(query.through.end(), query.pinned)?;
-        Ok(Self { reading, query, before, end })
-    }
-
-    fn all(&self) -> [(Dating, RangeInclusive<Sequence>); 2] {
-        [(Dating::Backdated, self.before.plus(1)..=self.query.pinned), (Dating::Postdated, Sequence(1)..=self.end)]
-    }
-
-    fn scans(&self, dating: Dating, parts: [RangeInclusive<Sequence>; 2]) -> [Scan<'a>; 2] {
-        let account = Some(self.query.account);
-        parts.map(|part| match dating {
-            Dating::Backdated => backdated(self.reading, account, part, (self.end, self.query.through)),
-            Dating::Postdated => postdated(self.reading, account, part, self.query.eve()),
-        })
     }
 }

@@ -31,7 +31,7 @@ pub(super) struct Step {
 }
 
 impl Step {
-    /// Returns the steps of a dated record. Each event with postings is a leg, which posts to an account at most once.
+    /// Returns the steps of a dated record. A trade can have several for one balance.
     pub fn all(record: &Record, account: AccountId) -> impl Iterator<Item = (AssetId, Self)> {
         let effective = record.view().effective_date();
         let days = [Day::of(record.stamp.time), effective];

@@ -173,9 +173,12 @@ impl<'a> Pager<'a> {
         }
         let is_dated = Day::of(record.stamp.time) != key.day;
         let lines = self.builder.lines(record, key.sequence)?;
+        // A correction covers the whole event, but a trade has a second line for its fee.
+        let after_event: BTreeMap<_, _> = lines.iter().map(|(line, recorded)| (line.asset_id, *recorded)).collect();
         let with_balance = |(line, recorded): (pb::StatementLine, i128)| {
-            let asset = AssetId(line.asset_id);
-            let recorded = if is_dated { self.recorded_balance(asset, key)?.into() } else { recorded };
+            let (asset, later_lines) = (AssetId(line.asset_id), after_event[&line.asset_id] - recorded);
+            let recorded =
+                if is_dated { i128::from(self.recorded_balance(asset, key)?) - later_lines } else { recorded };
             Ok(pb::StatementLine { balance: narrow(recorded + self.corrections.at(asset, key))?, ..line })
         };
         lines.into_iter().map(with_balance).collect()

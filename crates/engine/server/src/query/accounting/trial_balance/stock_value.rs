@@ -7,7 +7,7 @@ use super::scope::{Scope, Selection};
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::query::accounting::period::Period;
-use crate::query::accounting::reports::{backdated, for_each_record, postdated};
+use crate::query::accounting::reports::{DatedRecords, Dating, for_each_record};
 use crate::query::production::total_at;
 use crate::reads::Reads;
 use counterfoil_core::event::Valuation;
@@ -108,8 +108,10 @@ impl ValueTotals {
             }
             Ok(())
         };
-        for_each_record(reading, backdated(reading, None, recorded.plus(1)..=last, (recorded, through)), &mut adjust)?;
-        for_each_record(reading, postdated(reading, None, Sequence(1)..=recorded, through), &mut adjust)?;
+        let records = DatedRecords::of(reading, through..=through, last)?;
+        for dating in Dating::ALL {
+            for_each_record(reading, records.scan(dating, None, records.range(dating)?), &mut adjust)?;
+        }
         Ok(amounts)
     }
 
