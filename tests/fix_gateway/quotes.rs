@@ -49,3 +49,15 @@ fn quotes_are_acknowledged_and_only_their_fills_and_unrequested_ends_are_reporte
         ann.send(&quote(id, sides)).expect(&format!("b|117={id}|297=5|300=99"));
     }
 }
+
+#[test]
+fn a_quote_that_its_own_opposite_side_cancels_is_reported() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.gateway(SESSIONS);
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    ann.send(&quote("a|537=1", "133=100|135=10")).expect("b|117=a|297=0");
+    ann.send(&quote("b", "132=100|134=10|711=1|311=AAPL")).expect("8|150=4|11=a|54=2|58=SELF_TRADE");
+    ann.expect("b|117=b|297=0");
+    let status = ann.send("H|11=b|54=2|55=AAPL/USD").expect("8|150=I|39=8");
+    assert!(status.get(58).unwrap().contains("OrderID(37)"));
+}

@@ -94,9 +94,9 @@ impl Payer {
 
     /// Returns the order's terms after a replace that loses its priority. Bounds apply to all of an order's fills.
     pub fn terms_after_replace(self, current: FeeSchedule, has_fills: bool, level: u32) -> FeeSchedule {
-        if has_fills && level >= 5 {
-            let UnitFees { minimum, maximum, .. } = self.schedule.unit_fees;
-            return FeeSchedule { unit_fees: UnitFees { minimum, maximum, ..current.unit_fees }, ..current };
+        let UnitFees { minimum, maximum, .. } = self.schedule.unit_fees;
+        if has_fills && level >= 5 && maximum == current.unit_fees.maximum {
+            return FeeSchedule { unit_fees: UnitFees { minimum, ..current.unit_fees }, ..current };
         }
         let has_unit_fees = [self.schedule, current].iter().any(|it| it.unit_fees != UnitFees::default());
         if has_fills && has_unit_fees { self.schedule } else { current }

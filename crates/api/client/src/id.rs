@@ -1,7 +1,5 @@
 //! Idempotency keys that the client chooses: 128-bit command ids, and text keys from which the ledger derives such ids.
 
-use std::hash::{BuildHasher as _, RandomState};
-
 use bytes::Bytes;
 
 use counterfoil_proto::keys;
@@ -10,11 +8,10 @@ use counterfoil_vocabulary::types::CommandId;
 
 /// Returns a non-zero id with 96 random bits. Every principal may use it, even with `server.strict_command_ids`.
 ///
-/// The randomness comes from the standard library's hash keys, which are seeded by the operating system and differ for
-/// each `RandomState`.
+/// The randomness comes from the standard library's hash keys, which the operating system seeds.
 #[must_use]
 pub fn random_id() -> CommandId {
-    let half = || u128::from(RandomState::new().hash_one(std::process::id()));
+    let half = || u128::from(counterfoil_machine::random());
     keys::generated_id((half() << 64) | half())
 }
 

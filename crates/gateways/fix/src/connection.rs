@@ -294,7 +294,7 @@ impl<A: Application> Connection<A> {
                     frame => self.receive(frame),
                 },
             };
-            let admission = self.rate_limit.admit(request.as_ref().map(Message::msg_type));
+            let admission = self.rate_limit.admit(request.as_ref());
             if self.apply_reset() {
                 self.checkpoint(false).await?;
             }

@@ -5,6 +5,9 @@
 
 use tokio::time::Instant;
 
+use crate::codec::{Decimal, Message};
+use crate::tags;
+
 /// A session is logged out when [`RateLimit::excess`] exceeds this multiple of its per-second limit.
 const EXCESS_SECONDS_MAX: f64 = 10.0;
 
@@ -53,13 +56,12 @@ impl RateLimit {
         self.cancel_tokens < 0.0
     }
 
-    /// Charges a message. `msg_type` is `None` unless the message is a request to the application.
-    pub fn admit(&mut self, msg_type: Option<&str>) -> Admission {
+    /// Charges a message. `request` is `None` unless the message is a request to the application.
+    pub fn admit(&mut self, request: Option<&Message>) -> Admission {
         if self.per_second == 0.0 {
             return Admission::Accept;
         }
-        // OrderCancelRequest, OrderMassCancelRequest and QuoteCancel.
-        if matches!(msg_type, Some("F" | "q" | "Z")) {
+        if request.is_some_and(only_cancels) {
             self.cancel_tokens -= 1.0;
             return Admission::Accept;
         }
@@ -69,6 +71,17 @@ impl RateLimit {
         }
         self.excess += 1.0;
         if self.excess > self.per_second * EXCESS_SECONDS_MAX { Admission::LogOut } else { Admission::Throttle }
+    }
+}
+
+/// Returns whether a request is an OrderCancelRequest, an OrderMassCancelRequest, a QuoteCancel, or a MassQuote whose
+/// sizes are all zero.
+fn only_cancels(request: &Message) -> bool {
+    let mut sizes = request.all(tags::BID_SIZE).chain(request.all(tags::OFFER_SIZE));
+    match request.msg_type() {
+        "F" | "q" | "Z" => true,
+        "i" => !request.flag(tags::MM_PROTECTION_RESET) && sizes.all(|size| Decimal::units(size, 0) == Some(0)),
+        _ => false,
     }
 }
 
@@ -90,17 +103,19 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn cancellations_pause_the_session_instead_of_being_rejected() {
         let mut limit = RateLimit::new(10);
-        assert_eq!((0..).find(|_| limit.admit(Some("D")) == Admission::Throttle), Some(10));
+        let message = |fields| Message::from_text(&format!("35={fields}|")).expect("a message");
+        let (order, cancels) = (message("i|134=0|135=1"), ["F", "q", "Z", "i|134=0|135=0.0"].map(message));
+        assert_eq!((0..).find(|_| limit.admit(Some(&order)) == Admission::Throttle), Some(10));
         for (seconds, burst) in [(0, 101), (1, 10), (3_600, 101)] {
             tokio::time::advance(std::time::Duration::from_secs(seconds)).await;
             limit.refill(true);
             let mut accepted = 0;
             while !limit.is_paused() {
-                assert_eq!(limit.admit(Some(["F", "q", "Z"][accepted % 3])), Admission::Accept);
+                assert_eq!(limit.admit(Some(&cancels[accepted % 4])), Admission::Accept);
                 accepted += 1;
             }
             assert_eq!(accepted, burst);
         }
-        assert_eq!(limit.admit(Some("D")), Admission::Accept, "cancellations do not use the orders' allowance");
+        assert_eq!(limit.admit(Some(&order)), Admission::Accept, "cancellations do not use the orders' allowance");
     }
 }

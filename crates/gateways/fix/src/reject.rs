@@ -71,7 +71,7 @@ pub fn business(message: &Message, reason: u32, text: &str) -> Body {
     Body::new("j")
         .with(tags::REF_SEQ_NUM, message.seq_num())
         .with(tags::REF_MSG_TYPE, message.msg_type())
-        .with_some(tags::BUSINESS_REJECT_REF_ID, message.get(tags::CL_ORD_ID))
+        .with_some(tags::BUSINESS_REJECT_REF_ID, message.get(tags::CL_ORD_ID).or_else(|| message.get(tags::QUOTE_ID)))
         .with(tags::BUSINESS_REJECT_REASON, reason)
         .with(tags::TEXT, text)
 }

@@ -322,7 +322,9 @@ fn check_minimum(
 ) -> Result<(), Rejection> {
     let notional = match order.pricing {
         Pricing::Limit(limit) | Pricing::MarketToPrice(limit) => {
-            entry.notional(entry.expected_price(order, limit, stop_value), order.quantity).unwrap_or(i64::MAX)
+            let has_no_bids = entry.book.side(Side::Buy).best_price().is_none();
+            let value = stop_value.max(entry.reference_price().filter(|_| has_no_bids).unwrap_or_default());
+            entry.notional(entry.expected_price(order, limit, value), order.quantity).unwrap_or(i64::MAX)
         }
         Pricing::MarketForBudget(budget) => budget.0,
     };

@@ -130,7 +130,7 @@ impl MarketEntry {
 
 impl<P: VenueHooks> LedgerOf<P> {
     /// Returns the class of the rates that the order's account now has in the market. An order that has fills keeps its
-    /// minimum and maximum fee, because they apply to all of its fills.
+    /// minimum and maximum fee, because they apply to all of its fills. It never gets new rates without their maximum.
     #[inline]
     pub(super) fn current_fee_class(&mut self, market: Slot, order: &Order) -> Result<u8, Rejection> {
         let entry = &self.venue.markets[market];
@@ -144,11 +144,11 @@ impl<P: VenueHooks> LedgerOf<P> {
         let mut schedule = self.fee_schedule(order.account, order.market).expect("markets are never removed");
         let own = self.venue.markets[market].unit_fees(order);
         if order.filled > Quantity(0) && (schedule.unit_fees != UnitFees::default() || own.is_some()) {
-            if !self.has(Rule::ReplaceKeepsOnlyFeeBounds) {
+            let UnitFees { minimum, maximum, .. } = own.unwrap_or_default();
+            if !self.has(Rule::ReplaceKeepsOnlyFeeBounds) || schedule.unit_fees.maximum != maximum {
                 return Ok(order.fee_class);
             }
-            let UnitFees { minimum, maximum, .. } = own.unwrap_or_default();
-            schedule.unit_fees = UnitFees { minimum, maximum, ..schedule.unit_fees };
+            schedule.unit_fees.minimum = minimum;
         }
         self.venue.markets[market].fees.class_for(schedule).ok_or(Rejection::FeeTiersAboveMax)
     }

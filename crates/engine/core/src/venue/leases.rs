@@ -34,7 +34,7 @@ const LEASES_MAX: usize = 1 << 10;
 const GRACE_SECONDS_MAX: u32 = 10;
 
 /// The time after its end from which a lease is stale, in nanoseconds. An election takes far less.
-pub(super) const STALE_AFTER: u64 = 10_000_000_000;
+pub const STALE_AFTER: u64 = 10_000_000_000;
 
 /// The time for which a node may still renew the lease of a client that has fallen silent, in nanoseconds.
 const SILENT_RENEWALS: u64 = 3_000_000_000;

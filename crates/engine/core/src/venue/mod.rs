@@ -101,6 +101,7 @@ pub use counterfoil_vocabulary::types::PhaseSetter;
 pub use cross_trades::Conversion;
 pub use earlier_trades::EarlierTrades;
 pub(crate) use hooks::VenueHooks;
+pub use leases::STALE_AFTER;
 pub use market_positions::TradeTotals;
 pub(crate) use persist::VenueRows;
 pub use position_changes::PositionChanges;

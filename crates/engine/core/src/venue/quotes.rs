@@ -14,11 +14,11 @@ use super::hooks::VenueHooks;
 use super::orders::OrderEntry;
 use super::records::Order;
 use crate::base::{Context, LedgerOf, QuoteKey, TermsKey};
-use crate::command::{MassQuote, NewOrder, Pricing, QuoteSide};
+use crate::command::{MassQuote, NewOrder, Pricing, Quote, QuoteSide};
 use crate::event::{EventBody, QuoteResult, QuotesSet};
 use crate::rejection::Rejection;
 use crate::table::Slot;
-use crate::types::{AccountId, CancelReason, CommandId, MarketId, OrderId, Quantity, Side, TimeInForce};
+use crate::types::{AccountId, CancelReason, CommandId, MarketId, OrderId, Price, Quantity, Side, TimeInForce};
 
 /// The maximum number of open quotes per account. Its protection cancels them all between two fills.
 const QUOTES_MAX: usize = 1 << 12;
@@ -104,7 +104,7 @@ impl<P: VenueHooks> LedgerOf<P> {
                 self.confirm_lease(account, lease);
             }
         }
-        if request.reset_protection {
+        if request.reset_protection && self.check_deadline(request.deadline).is_ok() {
             self.lift_quote_block(account);
         }
         let cancelled_others = if request.cancel_others { self.cancel_other_quotes(request, cx) } else { 0 };
@@ -190,10 +190,15 @@ impl<P: VenueHooks> LedgerOf<P> {
             return Err(Rejection::SearchLimit);
         }
         let opposite = QuoteKey { side: key.side.opposite(), ..key };
-        let is_met = |slot: Slot| self.venue.orders.entries[slot].order.accepts(new.price);
-        if self.venue.terms.quotes.get(opposite).is_some_and(is_met) {
-            self.cancel_quote(opposite, cx);
+        let is_met = |slot: &Slot| self.venue.orders.entries[*slot].order.accepts(new.price);
+        if let Some(met) = self.venue.terms.quotes.get(opposite).filter(is_met) {
+            // The caller must learn of a cancellation that it has not implied.
+            let is_named = |it: &Quote| it.market == key.market && it.sides().any(|(side, _)| side == opposite.side);
+            let is_replaced = requote.request.quotes.iter().any(is_named);
+            let reason = if is_replaced { CancelReason::Requested } else { CancelReason::SelfTrade };
+            self.cancel_resting(met, reason, cx);
         }
+        self.check_trading_date(requote, key, new.price, cx)?;
 
         let MassQuote { post_only, self_trade_prevention, session, lease, .. } = *requote.request;
         let closes = self.venue.closing_time(key.market).is_some();
@@ -229,6 +234,21 @@ impl<P: VenueHooks> LedgerOf<P> {
             self.store_term(TermsKey::Quote(key), Some(id));
         }
         Ok(id)
+    }
+
+    /// Rejects a side that would trade on another trading date than an earlier side has. A record has one effective date.
+    fn check_trading_date(
+        &self,
+        requote: &Requote<'_>,
+        key: QuoteKey,
+        price: Price,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
+        let has_matched = self.venue.matches > requote.matches_before;
+        let Some(market) = self.venue.markets.slot(key.market).filter(|_| has_matched) else { return Ok(()) };
+        let best = self.venue.markets[market].book.side(key.side.opposite()).best_price();
+        let crosses = best.is_some_and(|best| if key.side == Side::Buy { best <= price } else { best >= price });
+        if crosses && self.has_trade_of_other_date(market, cx) { Err(Rejection::PostOnlyWouldTrade) } else { Ok(()) }
     }
 
     /// Returns whether a quote's order can be kept for a new quote. An order with fills is kept only as long as it keeps

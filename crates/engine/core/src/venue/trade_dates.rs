@@ -5,7 +5,7 @@ use crate::base::{Context, LedgerOf};
 use crate::event::{EventBody, SettledTrade};
 use crate::rules::Rule;
 use crate::table::Slot;
-use crate::types::Day;
+use crate::types::{Day, Phase};
 
 impl<P: VenueHooks> LedgerOf<P> {
     /// Notes that the current record settles or cancels a trade in this market.
@@ -22,14 +22,24 @@ impl<P: VenueHooks> LedgerOf<P> {
         if std::mem::take(&mut self.venue.may_have_dated_trade) { self.trade_date(cx) } else { None }
     }
 
+    /// Returns whether a trade in this market would have another date than a trade that the current record has.
+    pub(super) fn has_trade_of_other_date(&self, market: Slot, cx: &Context<'_>) -> bool {
+        let today = Day::of(self.time());
+        let date = self.venue.markets[market].control.state.day.map_or(today, |day| day.date);
+        let is_other =
+            |body: &EventBody| matches!(body, EventBody::Trade(it) if it.trading_date.unwrap_or(today) != date);
+        cx.effects.last_record().is_some_and(|record| record.bodies().any(is_other))
+    }
+
     /// A market keeps its trading date while it is closed. A trade that does not come from the book, and a revision,
-    /// therefore take only a later date from it. A closed period never gets a trade.
+    /// then take only a later date from it. A closed period never gets a trade.
     #[cold]
     fn trade_date(&self, cx: &Context<'_>) -> Option<Day> {
         let today = Day::of(self.time());
         let outside_book = |trade: &SettledTrade| {
-            let day = self.venue.markets.find(trade.terms.market).expect("markets are never removed").control.state.day;
-            day.map(|day| day.date.max(today))
+            let entry = self.venue.markets.find(trade.terms.market).expect("markets are never removed");
+            let is_open = matches!(entry.market.phase, Phase::Continuous | Phase::Auction);
+            entry.control.state.day.map(|day| if is_open { day.date } else { day.date.max(today) })
         };
         let date_of = |body: &EventBody| match body {
             EventBody::Trade(trade) => trade.trading_date,
@@ -37,8 +47,8 @@ impl<P: VenueHooks> LedgerOf<P> {
             EventBody::TradeCancelled(cancelled) => outside_book(&cancelled.trade),
             _ => None,
         };
-        let latest = cx.effects.last_record()?.bodies().filter_map(date_of).max()?;
-        let date = self.closed_through().map_or(latest, |closed| latest.max(Day(closed.0 + 1)));
+        let traded = cx.effects.last_record()?.bodies().find_map(date_of)?;
+        let date = self.closed_through().map_or(traded, |closed| traded.max(Day(closed.0 + 1)));
         (date != today && self.has(Rule::TradesDated)).then_some(date)
     }
 }

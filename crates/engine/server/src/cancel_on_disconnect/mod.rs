@@ -26,6 +26,7 @@ use crate::errors::ApiError;
 use crate::limits::{HELD_RENEWAL_INTERVAL_MAX, RENEWALS_PER_TIMEOUT, SESSION_TIMERS_MAX};
 use counterfoil_core::command::CancelAllAfter;
 use counterfoil_core::rules::{HELD_LEASES_SINCE, LEASES_SINCE};
+use counterfoil_core::trading::STALE_AFTER;
 use counterfoil_core::types::{AccountId, LeaseId};
 use counterfoil_machine::{self as machine, Instant};
 use counterfoil_proto::convert::{Invalid, Reason};
@@ -316,9 +317,10 @@ impl CancelTimers {
 
     /// Returns whether a lease has gone without a renewal for its whole timeout. The client must learn that its orders
     /// may have been cancelled. The time `since_stall` does not count for a client that responds, because the ledger
-    /// extends the lease.
-    pub fn has_lost_lease(&self, since_stall: Option<Duration>) -> bool {
+    /// extends the lease, unless it is stale.
+    pub fn has_lost_lease(&self, since_stall: Option<Duration>, level: u32) -> bool {
         let excused = since_stall.filter(|_| !self.detector.is_silent()).unwrap_or(Duration::ZERO);
+        let excused = if level >= HELD_LEASES_SINCE { excused.min(Duration::from_nanos(STALE_AFTER)) } else { excused };
         self.first_lease_end.is_some_and(|end| end + excused <= Instant::now())
     }
 

@@ -23,12 +23,12 @@ impl Renewal<'_> {
     /// is no longer the leader cannot renew the timers. It ends the session, so that even an idle client learns that it
     /// must reconnect. The loss of a lease ends the session for the same reason.
     pub fn renew(&mut self, timers: &mut CancelTimers) {
-        if timers.has_lost_lease(self.sequencer.since_stall()) {
+        let level = self.caller.access_policy().level;
+        if timers.has_lost_lease(self.sequencer.since_stall(), level) {
             timers.clear();
             self.ended.get_or_insert(Err(ApiError::SessionClosed.into()));
             return;
         }
-        let level = self.caller.access_policy().level;
         let renew_held = |account, lease, seconds| self.renew_held(account, lease, seconds);
         let Some(renewals) = timers.renewals(level, renew_held) else { return };
         if let Err(api_error) = self.sequencer.check_serving() {

@@ -133,9 +133,9 @@ async fn an_upgrade_gives_a_registration_a_lease_which_a_silent_client_loses() {
     send(&mut timers, switch(3, true), 3);
     assert_eq!(lease_of_order(&mut timers, 7, 0), None);
     run(&mut timers, 9, 4, true).await;
-    assert!(lease_of_order(&mut timers, 7, 0).is_some() && !timers.has_lost_lease(None));
+    assert!(lease_of_order(&mut timers, 7, 0).is_some() && !timers.has_lost_lease(None, 4));
     run(&mut timers, 6, 4, false).await;
-    assert!(timers.has_lost_lease(None) && timers.has_lost_lease(Some(Duration::from_secs(6))));
+    assert!(timers.has_lost_lease(None, 4) && timers.has_lost_lease(Some(Duration::from_secs(6)), 4));
 }
 
 #[tokio::test]
@@ -146,4 +146,15 @@ async fn only_the_same_client_and_session_resume_a_lease() {
         lease_of_order(&mut timers, 7, session).expect("a lease")
     });
     assert_eq!([again, other_client, other_session].map(|lease| lease == first), [true, false, false]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_stall_does_not_excuse_a_stale_lease() {
+    let mut timers = CancelTimers::new(Activity::default(), None);
+    send(&mut timers, session_timer(7, 5, 3), 5);
+    for (seconds, stall, is_lost) in [(12, 12, false), (2, 14, true)] {
+        tokio::time::advance(Duration::from_secs(seconds)).await;
+        let stall = Some(Duration::from_secs(stall));
+        assert_eq!((timers.has_lost_lease(stall, 4), timers.has_lost_lease(stall, 5)), (false, is_lost));
+    }
 }

@@ -13,6 +13,9 @@ const USER_DEFINED_MAX: u32 = 39_999;
 const SETTL_TYPE: u32 = 63;
 const DEFERRED_SETTLEMENTS: [&[u8]; 3] = [b"6", b"7", b"8"];
 
+/// QuoteType(537). Every quote is tradeable.
+const TRADEABLE_QUOTE: (u32, &[u8]) = (537, b"1");
+
 const DESCRIPTIVE: &[RangeInclusive<u32>] = &[
     // Text, EncodedText.
     58..=58,
@@ -68,6 +71,12 @@ const DESCRIPTIVE: &[RangeInclusive<u32>] = &[
     762..=762,
     864..=868,
     870..=872,
+    // Its underlyings: their security ids, issuer, description, exchange, type, symbol, class and number.
+    305..=311,
+    362..=365,
+    457..=459,
+    462..=463,
+    711..=711,
     // Regulatory tags of later versions: ManualOrderIndicator, CustDirectedOrder, ReceivedDeptID,
     // CustOrderHandlingInst, OrderHandlingInstSource, OrderOrigination, PartyRoleQualifier, OrderAttributes.
     1028..=1032,
@@ -78,7 +87,9 @@ const DESCRIPTIVE: &[RangeInclusive<u32>] = &[
 ];
 
 pub fn is_descriptive(tag: u32, value: &[u8]) -> bool {
-    DESCRIPTIVE.iter().any(|tags| tags.contains(&tag)) || (tag == SETTL_TYPE && !DEFERRED_SETTLEMENTS.contains(&value))
+    DESCRIPTIVE.iter().any(|tags| tags.contains(&tag))
+        || (tag == SETTL_TYPE && !DEFERRED_SETTLEMENTS.contains(&value))
+        || (tag, value) == TRADEABLE_QUOTE
 }
 
 /// Returns whether a tag of an OrderCancelRequest only repeats the order's Currency, OrdType, Price, TimeInForce or

@@ -256,8 +256,7 @@ impl Orders {
         }
         if let Some(record) = self.events.records.pop_front_if(|it| it.position.unwrap_or_default().sequence <= limit) {
             self.reporter.prepare(&record, &self.events.records).await?;
-            let request = self.queue.front().and_then(|request| request.order.as_ref());
-            return self.reporter.apply(&record, request, out).await.map(|()| true);
+            return self.reporter.apply(&record, self.queue.front(), out).await.map(|()| true);
         }
         let (reported, through) = (&mut self.reporter.cursor.reported, self.events.through.min(limit));
         Ok(std::mem::replace(reported, through.max(*reported)) < through)

@@ -13,6 +13,7 @@ use super::cursor::Cursor;
 use super::keys;
 use super::lookup::Lookup;
 use super::order::Order;
+use super::queue::Request;
 use crate::codec::{Body, Timestamp};
 use crate::error::Error;
 use crate::instruments::{Instrument, Instruments};
@@ -167,16 +168,20 @@ impl Reporter {
         Ok(())
     }
 
-    /// Appends the reports for one [prepared](Self::prepare) record. `request` is the order of the oldest request in flight.
+    /// Appends the reports for one [prepared](Self::prepare) record. `request` is the oldest request in flight.
     pub async fn apply(
         &mut self,
         record: &api::Record,
-        request: Option<&Order>,
+        request: Option<&Request>,
         out: &mut Vec<Body>,
     ) -> Result<(), Error> {
         let (key, time) = (keys::of_record(record), Timestamp(record.time));
         let is_quote = record.events.iter().any(|event| matches!(event.body, Some(Event::QuotesSet(_))));
-        let is_acknowledged = is_quote && !self.lookup.is_drop_copy() && self.lookup.cl_ord_id(key).is_some();
+        // A request from an earlier connection gets no acknowledgement, so it needs the reports.
+        let is_acknowledged = is_quote
+            && !self.lookup.is_drop_copy()
+            && request.is_some_and(|it| self.lookup.cl_ord_id(key).as_deref() == Some(it.cl_ord_id()));
+        let request = request.and_then(|request| request.order.as_ref());
         for (index, event) in record.events.iter().enumerate() {
             let cause = Cause { sequence: event.sequence, time, key, following: &record.events[index + 1..], is_quote };
             let reports_before = out.len();

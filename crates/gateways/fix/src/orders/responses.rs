@@ -160,6 +160,9 @@ impl Orders {
         if order.id == 0 {
             return Err(Rejection::UnknownOrder.into());
         }
+        if order.is_quote && request.get(tags::ORDER_ID).is_none() {
+            return Err(invalid("a QuoteID can have several quotes; use OrderID(37) or OrderMassStatusRequest").into());
+        }
         let instrument = self.reporter.instruments.by_id(order.terms.market_id).await?;
         let order = self.reporter.cache.get(order.id).unwrap_or(&order);
         let report = order.report(&instrument, 'I', STATUS_EXEC_ID, Timestamp::now());

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{AccountDescription, AccountRef, Annotations, ClosePeriod, Command, CreateAccount};
 use counterfoil_core::event::{AccountDescribed, EventBody, PeriodClosed};
-use counterfoil_core::types::{AccountId, AccountState, AccountType, AssetKind, Day, Metadata, MetadataEntry};
+use counterfoil_core::types::{AccountId, AccountState, AccountType, AssetKind, Day, Metadata, MetadataEntry, Phase};
 
 use super::{Account, Model};
 
@@ -114,13 +114,16 @@ impl Model {
     /// Returns the annotation that gives a record's trades their trading date, unless that is today.
     pub(super) fn date_trades(&self, events: &[EventBody]) -> Option<EventBody> {
         let today = Day::of(self.time);
-        let not_before_today = |market| self.control(market).date.map(|date| date.max(today));
+        let outside_book = |market| {
+            let is_closed = matches!(self.phase(market), Phase::Closed | Phase::Halted);
+            self.control(market).date.map(|date| if is_closed { date.max(today) } else { date })
+        };
         let mut date = events
             .iter()
             .filter_map(|event| match event {
                 EventBody::Trade(it) => it.trading_date,
-                EventBody::TradeSettled(it) => not_before_today(it.terms.market),
-                EventBody::TradeCancelled(it) => not_before_today(it.trade.terms.market),
+                EventBody::TradeSettled(it) => outside_book(it.terms.market),
+                EventBody::TradeCancelled(it) => outside_book(it.trade.terms.market),
                 _ => None,
             })
             .max()?;

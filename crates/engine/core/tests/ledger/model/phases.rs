@@ -64,7 +64,7 @@ impl Model {
         self.controls.entry(market).or_default()
     }
 
-    fn phase(&self, market: MarketId) -> Phase {
+    pub(super) fn phase(&self, market: MarketId) -> Phase {
         self.market(market).expect("the market exists").1
     }
 

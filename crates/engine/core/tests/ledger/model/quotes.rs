@@ -8,7 +8,7 @@ use counterfoil_core::command::{
 };
 use counterfoil_core::event::{EventBody, QuoteProtectionTriggered, QuoteResult, QuotesSet};
 use counterfoil_core::types::{
-    AccountId, Amount, AssetId, CancelReason, CommandId, MarketId, OrderId, Quantity, Side, TimeInForce, Timestamp,
+    AccountId, Amount, AssetId, CancelReason, CommandId, Day, MarketId, OrderId, Quantity, Side, TimeInForce, Timestamp,
 };
 
 use super::{Model, Order};
@@ -67,7 +67,7 @@ impl Model {
             let own = self.leases.iter_mut().filter(|it| (it.account, Some(it.id)) == (account, request.lease));
             own.for_each(|lease| lease.superseded_at = None);
         }
-        if request.reset_protection {
+        if request.reset_protection && request.deadline.is_none_or(|at| self.time <= at) {
             self.quoting.blocks.remove(&account);
         }
         let mut events = Vec::new();
@@ -140,8 +140,16 @@ impl Model {
             return Err(vec![Rejection::DeadlinePassed]);
         }
         let price = new.pricing.limit().expect("a quote has a limit");
-        if self.quote(account, market, side.opposite()).is_some_and(|other| other.accepts(price)) {
-            self.cancel_quote(account, market, side.opposite(), events);
+        if let Some(other) = self.quote(account, market, side.opposite()).filter(|other| other.accepts(price)) {
+            let has_both = request.quotes.iter().any(|it| it.market == market && it.bid.and(it.ask).is_some());
+            self.cancel(other.id, if has_both { CancelReason::Requested } else { CancelReason::SelfTrade }, events);
+        }
+        let is_met =
+            |it: &Order| it.new.market == market && it.new.side != side && !it.terms.waits() && it.accepts(price);
+        let day = |date: Option<Day>| date.unwrap_or(Day::of(self.time));
+        let is_other_day = |it: &EventBody| matches!(it, EventBody::Trade(it) if day(it.trading_date) != day(self.control(market).date));
+        if self.orders.iter().any(is_met) && events.iter().any(is_other_day) {
+            return Err(vec![Rejection::PostOnlyWouldTrade]);
         }
         let mut rejections = Vec::new();
         let open = i128::from(new.quantity.0);

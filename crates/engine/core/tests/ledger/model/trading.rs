@@ -196,7 +196,9 @@ impl Model {
             let is_market_sell = order.new.side == Side::Sell && matches!(pricing, Pricing::MarketToPrice(_));
             let expected = self.best_bid(market.market).max(self.expected_stop_price(order)).filter(|_| is_market_sell);
             let expected = expected.map_or(price, |it| it.max(price));
-            valued = Pricing::Limit(expected);
+            let has_no_bids = is_market_sell && self.best_bid(market.market).is_none();
+            let reference = self.reference_price(market.market).filter(|_| has_no_bids);
+            valued = Pricing::Limit(reference.map_or(expected, |it| it.max(expected)));
             if i128::from(expected.0) * i128::from(quantity.0) < unit {
                 rejections.push(Rejection::NotionalBelowUnit);
             }
