@@ -219,7 +219,9 @@ async fn fills_add_up_to_what_was_paid_under_a_minimum_fee() {
         let request = pb::ListFillsRequest { account_id: BOB, market_id, ..Default::default() };
         let fills = listed!(trading(node), list_fills, fills, request.clone());
         let standing = fills.iter().filter(|it| !it.cancelled);
-        standing.map(|it| (it.quantity, it.fee, it.fee_adjustment, it.adjusts_trade_id)).collect()
+        standing
+            .map(|it| (it.quantity, it.fee, it.fee_adjustment, if it.is_kept_fee { it.trade_id } else { 0 }))
+            .collect()
     };
     // Each fill's own fee is 10.
     assert_eq!(standing(0).await, [(10, 100, Some(90), 0), (10, 0, Some(-10), 0)]);

@@ -6011,9 +6011,9 @@ class Fill:
     cancelled: bool = False
     # The part of `fee` that is due to the order's minimum or maximum. Only ListFills sets it.
     fee_adjustment: ExactOrNone = ExactOrNone()
-    # If set, this entry has no quantity. Its `fee` is what the cancellation of that trade did not refund, because of
-    # the order's minimum or maximum, and its `trade_id` is the sequence of the cancellation.
-    adjusts_trade_id: int = 0
+    # This entry has no quantity. Its `fee` is what the cancellation of `trade_id` did not refund, because of the
+    # order's minimum or maximum, and its `time` is that of the cancellation.
+    is_kept_fee: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -7312,9 +7312,9 @@ export interface Fill {
   cancelled: boolean;
   /** The part of `fee` that is due to the order's minimum or maximum. Only ListFills sets it. */
   feeAdjustment?: bigint;
-  /** If set, this entry has no quantity. Its `fee` is what the cancellation of that trade did not refund, because of the
-   * order's minimum or maximum, and its `trade_id` is the sequence of the cancellation. */
-  adjustsTradeId: bigint;
+  /** This entry has no quantity. Its `fee` is what the cancellation of `trade_id` did not refund, because of the order's
+   * minimum or maximum, and its `time` is that of the cancellation. */
+  isKeptFee: boolean;
 }
 
 export interface ListFillsRequestInput {

@@ -403,7 +403,7 @@ export const MESSAGES: Readonly<Record<string, string>> = {
   QuarantineRecallResponse: "recall:GetRecallResponse:optional more:boolean rejection:string:optional duplicate:boolean",
   AmendWorkOrderRequest: "id:string workOrderId:bigint quantity:bigint:optional startDay:number:optional dueDay:number:optional",
   AmendWorkOrderResponse: "result:CommandResult:optional",
-  Fill: "tradeId:bigint marketId:number side:string:optional price:bigint quantity:bigint notional:bigint fee:bigint orderId:bigint maker:boolean time:bigint reportId:bigint correctsTradeId:bigint cancelled:boolean feeAdjustment:bigint:optional adjustsTradeId:bigint",
+  Fill: "tradeId:bigint marketId:number side:string:optional price:bigint quantity:bigint notional:bigint fee:bigint orderId:bigint maker:boolean time:bigint reportId:bigint correctsTradeId:bigint cancelled:boolean feeAdjustment:bigint:optional isKeptFee:boolean",
   ListFillsRequest: "accountId:bigint marketId:number fromTime:bigint untilTime:bigint page:Page:optional consistency:Consistency:optional",
   ListFillsResponse: "fills:Fill:list nextPageToken:string position:Position:optional",
   MarketPosition: "marketId:number quantity:bigint cost:bigint averagePrice:bigint realised:bigint unrealised:bigint fees:bigint markPrice:bigint assetId:number costIsEstimate:boolean converted:ConvertedPosition:optional",

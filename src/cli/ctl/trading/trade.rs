@@ -151,9 +151,8 @@ async fn print_fills(context: &mut Context, fills: &[api::Fill]) -> Result<(), C
         })
         .number("order", |(fill, _)| nonzero(fill.order_id))
         .number("report", |(fill, _)| nonzero(fill.report_id))
-        .text("note", |(fill, _)| match fill.adjusts_trade_id {
-            0 => note(fill.cancelled, fill.corrects_trade_id),
-            cancelled => format!("fee kept from {cancelled}"),
+        .text("note", |(fill, _)| {
+            if fill.is_kept_fee { "fee not refunded".to_owned() } else { note(fill.cancelled, fill.corrects_trade_id) }
         });
     context.print(table).await
 }

@@ -11,7 +11,7 @@ from typing import ClassVar as _ClassVar, Iterable as _Iterable, Mapping as _Map
 DESCRIPTOR: _descriptor.FileDescriptor
 
 class Fill(_message.Message):
-    __slots__ = ("trade_id", "market_id", "side", "price", "quantity", "notional", "fee", "order_id", "maker", "time", "report_id", "corrects_trade_id", "cancelled", "fee_adjustment", "adjusts_trade_id")
+    __slots__ = ("trade_id", "market_id", "side", "price", "quantity", "notional", "fee", "order_id", "maker", "time", "report_id", "corrects_trade_id", "cancelled", "fee_adjustment", "is_kept_fee")
     TRADE_ID_FIELD_NUMBER: _ClassVar[int]
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     SIDE_FIELD_NUMBER: _ClassVar[int]
@@ -26,7 +26,7 @@ class Fill(_message.Message):
     CORRECTS_TRADE_ID_FIELD_NUMBER: _ClassVar[int]
     CANCELLED_FIELD_NUMBER: _ClassVar[int]
     FEE_ADJUSTMENT_FIELD_NUMBER: _ClassVar[int]
-    ADJUSTS_TRADE_ID_FIELD_NUMBER: _ClassVar[int]
+    IS_KEPT_FEE_FIELD_NUMBER: _ClassVar[int]
     trade_id: int
     market_id: int
     side: _types_pb2.Side
@@ -41,8 +41,8 @@ class Fill(_message.Message):
     corrects_trade_id: int
     cancelled: bool
     fee_adjustment: int
-    adjusts_trade_id: int
-    def __init__(self, trade_id: _Optional[int] = ..., market_id: _Optional[int] = ..., side: _Optional[_Union[_types_pb2.Side, str]] = ..., price: _Optional[int] = ..., quantity: _Optional[int] = ..., notional: _Optional[int] = ..., fee: _Optional[int] = ..., order_id: _Optional[int] = ..., maker: bool = ..., time: _Optional[int] = ..., report_id: _Optional[int] = ..., corrects_trade_id: _Optional[int] = ..., cancelled: bool = ..., fee_adjustment: _Optional[int] = ..., adjusts_trade_id: _Optional[int] = ...) -> None: ...
+    is_kept_fee: bool
+    def __init__(self, trade_id: _Optional[int] = ..., market_id: _Optional[int] = ..., side: _Optional[_Union[_types_pb2.Side, str]] = ..., price: _Optional[int] = ..., quantity: _Optional[int] = ..., notional: _Optional[int] = ..., fee: _Optional[int] = ..., order_id: _Optional[int] = ..., maker: bool = ..., time: _Optional[int] = ..., report_id: _Optional[int] = ..., corrects_trade_id: _Optional[int] = ..., cancelled: bool = ..., fee_adjustment: _Optional[int] = ..., is_kept_fee: bool = ...) -> None: ...
 
 class ListFillsRequest(_message.Message):
     __slots__ = ("account_id", "market_id", "from_time", "until_time", "page", "consistency")

@@ -36,6 +36,6 @@ pub fn fill(trade: &SettledTrade, time: Timestamp, account: AccountId) -> pb::Fi
         corrects_trade_id: trade.corrects.0,
         cancelled: false,
         fee_adjustment: None,
-        adjusts_trade_id: 0,
+        is_kept_fee: false,
     }
 }

@@ -72,8 +72,7 @@ impl Entry {
         let refunded = fill(&trade, time, account);
         let fee = fill(&charged, time, account).fee.saturating_sub(refunded.fee);
         let fill = pb::Fill {
-            trade_id: sequence.0,
-            adjusts_trade_id: trade.id.0,
+            is_kept_fee: true,
             corrects_trade_id: 0,
             quantity: 0,
             notional: 0,
