@@ -1,5 +1,5 @@
 # Builds a static release binary and puts it into an empty image. For profile-guided optimisation, use `packaging/build image`.
-ARG RUST_IMAGE=rust:1.95-bookworm
+ARG RUST_IMAGE=rust:1.100-bookworm
 
 FROM $RUST_IMAGE AS skeleton
 WORKDIR /source

@@ -92,7 +92,6 @@ enum Command {
 }
 
 /// Runs the subcommand, and prints any error to standard error.
-#[must_use]
 pub fn run(cli: Cli) -> ExitCode {
     build_info::set_commit(COMMIT);
     if matches!(cli.command, Command::Backup(_) | Command::Restore(_) | Command::Recover(_)) {

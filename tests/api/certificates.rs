@@ -159,7 +159,7 @@ async fn request_status(dial: &Dial, endpoint: &str) -> Result<(), Code> {
 async fn without_certificate(pki: &TestPki, endpoint: &str) -> std::io::Result<usize> {
     let mut roots = RootCertStore::empty();
     roots.add(pki.nodes.issuer.der().clone()).expect("a valid CA certificate");
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = counterfoil::net::tls::crypto_provider();
     let client = ClientConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
         .expect("supported TLS versions");

@@ -50,7 +50,8 @@ fn send_logon(venue: &Venue, gateway: &Gateway, name: Option<&str>, fields: &str
     let certificate = |name| CertificateDer::from_pem_file(file(name)).unwrap();
     let mut roots = RootCertStore::empty();
     roots.add(certificate("node-ca")).unwrap();
-    let config = ClientConfig::builder().with_root_certificates(roots);
+    let builder = ClientConfig::builder_with_provider(counterfoil::net::tls::crypto_provider());
+    let config = builder.with_safe_default_protocol_versions().unwrap().with_root_certificates(roots);
     let config = match name {
         None => config.with_no_client_auth(),
         Some(name) => {

@@ -74,7 +74,7 @@ impl HttpClient {
             |file| CertificateDer::pem_file_iter(file).expect("a file").map(|it| it.expect("a certificate"));
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(certificates(&pki.nodes.file));
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = counterfoil::net::tls::crypto_provider();
         let client = ClientConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()
             .expect("supported TLS versions");

@@ -78,11 +78,11 @@ impl TradingHours {
             return Err(CalendarError::TooManyBreaks);
         }
         let weekdays = self.weekdays.iter().map(|day| u32::from(day.to_monday_one_offset().unsigned_abs()));
-        let period = |pair: &[i32]| api::TradingPeriod { open_minute: pair[0], close_minute: pair[1] };
+        let period = |&[open_minute, close_minute]: &[i32; 2]| api::TradingPeriod { open_minute, close_minute };
         Ok(api::TradingCalendar {
             zone: self.zone.iana_name().unwrap_or_default().to_owned(),
             weekdays: BTreeSet::from_iter(weekdays).into_iter().collect(),
-            periods: bounds.chunks_exact(2).map(period).collect(),
+            periods: bounds.as_chunks().0.iter().map(period).collect(),
             opening_auction_minutes: self.opening_auction_minutes.into(),
             closing_auction_minutes: self.closing_auction_minutes.into(),
             holidays: BTreeSet::from_iter(&self.holidays).into_iter().map(ToString::to_string).collect(),

@@ -26,7 +26,7 @@ impl<M> fmt::Debug for NodeStream<M> {
 /// The reason why a stream ended.
 pub(crate) enum Interruption {
     /// The node at this endpoint closed the stream, or failed.
-    Failed(String, Refusal),
+    Failed(String, Box<Refusal>),
     /// The node is hung, and the node at this endpoint leads.
     NewLeader(String),
 }
@@ -44,7 +44,7 @@ impl<M> NodeStream<M> {
             leader = &mut self.new_leader => return Err(Interruption::NewLeader(leader)),
         };
         let message = message.and_then(|it| it.ok_or_else(|| Status::unavailable("the node closed the stream")));
-        message.map_err(|status| Interruption::Failed(self.endpoint.clone(), status.into()))
+        message.map_err(|status| Interruption::Failed(self.endpoint.clone(), Box::new(status.into())))
     }
 }
 
@@ -66,7 +66,7 @@ impl Reconnect {
         let (nodes, deadline) = (&client.nodes, client.options.deadline);
         match interruption {
             Interruption::NewLeader(leader) => nodes.follow(&leader),
-            Interruption::Failed(_, refusal) if !refusal.is_retryable() => return Err(ClientError::Refused(refusal)),
+            Interruption::Failed(_, refusal) if !refusal.is_retryable() => return Err(ClientError::Refused(*refusal)),
             Interruption::Failed(endpoint, refusal) if refusal.is_archive_unavailable() => {
                 if self.archive_failed_at.get_or_insert_with(Instant::now).elapsed() >= deadline {
                     // The archive may be unreachable only from this node, so the caller's next attempt uses another
@@ -100,7 +100,7 @@ mod tests {
         let client = Client::new(&["http://a:1", "http://b:2"], ClientOptions::default()).expect("endpoints");
         let details = ErrorDetails::with_error_info("ARCHIVE_UNAVAILABLE", "counterfoil", HashMap::new());
         let status = Status::with_error_details(Code::Unavailable, "the archive is down", details);
-        let failure = || Interruption::Failed("http://a:1".to_owned(), status.clone().into());
+        let failure = || Interruption::Failed("http://a:1".to_owned(), Box::new(status.clone().into()));
         let (mut reconnect, mut tries) = (Reconnect::new(), 0);
         while reconnect.pause(&client, failure()).await.is_ok() {
             tries += 1;

@@ -41,6 +41,7 @@ pub fn roots(file: Option<&Path>) -> Result<RootCertStore, String> {
 
 /// Builds a client configuration. `identity` holds the PEM files of a client certificate and its key.
 pub fn client_config(verification: Verification, identity: Option<(&Path, &Path)>) -> Result<ClientConfig, String> {
+    #[expect(deprecated, reason = "the post-quantum provider, aws-lc-rs, would be a second cryptography library")]
     let provider = Arc::new(crypto::ring::default_provider());
     let verifier = Verifier { verification, algorithms: provider.signature_verification_algorithms };
     let builder = ClientConfig::builder_with_provider(provider)

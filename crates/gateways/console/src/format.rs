@@ -11,7 +11,7 @@ pub use counterfoil_client::id_to_hex as hex;
 use counterfoil_client::{amounts, dates, id_from_hex, id_to_bytes, notation};
 use counterfoil_machine as machine;
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// Nanoseconds per millisecond.
 pub const NANOS_PER_MS: u64 = 1_000_000;
@@ -119,7 +119,7 @@ pub fn sentence(mut message: String) -> String {
 }
 
 /// Renders the text of a health finding. Text in backticks (commands and configuration keys) is shown as code.
-pub fn with_code(finding: &str) -> Markup {
+pub fn with_code(finding: &str) -> Html {
     html! {
         @for (index, text) in finding.split('`').enumerate() {
             @if index % 2 == 0 { (text) } @else { code { (text) } }

@@ -34,7 +34,7 @@ use tonic::transport::server::{Connected, TcpConnectInfo};
 use tower::ServiceExt as _;
 
 use self::credentials::identity;
-pub use self::credentials::{Credentials, TlsFiles};
+pub use self::credentials::{Credentials, TlsFiles, crypto_provider};
 pub use self::error::TlsError;
 pub use self::host_verifier::Hosts;
 pub use self::refusals::OutgoingStream;

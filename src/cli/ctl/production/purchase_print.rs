@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use maud::{DOCTYPE, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 
 use super::output::money;
 use crate::cli::ctl::base::{Account, CliError, Context, print};
@@ -169,7 +169,7 @@ impl Document {
         let page = html! {
             (DOCTYPE)
             html lang="en" {
-                head { meta charset="utf-8"; title { (self.title) } style { (PreEscaped(STYLE)) } }
+                head { meta charset="utf-8"; title { (self.title) } style { (Html::from_already_escaped_const(STYLE)) } }
                 body {
                     h1 { (self.title) }
                     (facts(&self.parties))

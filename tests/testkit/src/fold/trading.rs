@@ -264,7 +264,7 @@ impl Fold {
         ];
         let taker_rate = taker.schedule.rates.taker;
         let rates = FeeRates { maker: maker.schedule.rates.maker.max(FeeRate(-taker_rate.0)), taker: taker_rate };
-        assert_eq!(trade.rates, Some(rates).filter(|_| self.level >= 4));
+        assert_eq!(trade.rates, (self.level >= 4).then_some(rates));
         assert_eq!(
             trade.unit_fees.as_deref().copied().unwrap_or_default(),
             fees::recorded(taker, maker, fill.withheld)

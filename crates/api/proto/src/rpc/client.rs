@@ -10,7 +10,6 @@ use tonic::{Request, Response, Status};
 use crate::PassThroughCodec;
 
 /// Calls the unary RPC at `path`. Neither the request nor the response may exceed `bytes_max`.
-#[must_use]
 pub fn call(
     channel: Channel,
     path: &'static str,

@@ -252,7 +252,7 @@ impl<'a> Search<'a> {
             let reason = format!("{same} parts in the files are named {name}, which matches one existing asset");
             return Err(ImportError::Invalid(format!("{reason}: give them distinct names")));
         }
-        Ok(Some(asset).filter(|_| is_free))
+        Ok(is_free.then_some(asset))
     }
 
     /// Returns the part's exported asset id if it is free, and otherwise its first derived id that is free.

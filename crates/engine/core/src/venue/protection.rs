@@ -163,8 +163,12 @@ impl Venue {
         order: &Order,
         stop: Option<Price>,
     ) -> Option<Price> {
-        let on_tick =
-            || Some(market.protected_price(order.side, order.limit()?, 0)).filter(|_| self.is_protected_stop(order));
+        let on_tick = || {
+            order
+                .limit()
+                .filter(|_| self.is_protected_stop(order))
+                .map(|limit| market.protected_price(order.side, limit, 0))
+        };
         stop.map_or_else(on_tick, |stop| self.protected_stop_price(market, order, stop))
     }
 

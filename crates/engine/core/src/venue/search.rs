@@ -82,7 +82,7 @@ mod tests {
             orders.extend([fill_or_kill(100), stop(500)]);
             let records = exchange.propose(false, orders);
             let results = [100, 199, 200, 201].map(|index| rejection(&records[index]));
-            assert_eq!(results, [Some(Rejection::NotFillable), Some(last), None, Some(last).filter(|_| level == 4)]);
+            assert_eq!(results, [Some(Rejection::NotFillable), Some(last), None, (level == 4).then_some(last)]);
             exchange.accept(fill_or_kill(500));
         }
     }

@@ -208,7 +208,7 @@ impl Rate {
             let debt = Duration::from_nanos(until.saturating_sub(now));
             (debt <= debt_max).then(|| from.saturating_add(interval.saturating_mul(count as u64)))
         };
-        self.paid_off_at.fetch_update(Ordering::Relaxed, Ordering::Relaxed, take).is_ok()
+        self.paid_off_at.try_update(Ordering::Relaxed, Ordering::Relaxed, take).is_ok()
     }
 }
 

@@ -105,8 +105,7 @@ impl Objects {
         let (mut files, mut uploader) = (None, None);
         let (store, root): (Box<dyn ObjectStore>, Path) = match store_url(target, options)? {
             Some(url) => {
-                // This fails harmlessly if a provider is already installed.
-                let _ = rustls::crypto::ring::default_provider().install_default();
+                install_crypto_provider();
                 let environment: Vec<_> = environment.into_iter().collect();
                 uploader = Some(Uploader::new(url.clone(), options, environment.clone(), timeouts));
                 s3::open(&url, options, environment, timeouts).map_err(|error| wrong(&error))?
@@ -239,7 +238,7 @@ pub fn open_object_store(
     environment: impl IntoIterator<Item = (String, String)>,
 ) -> Result<Option<RootedStore>, BackupError> {
     let Some(url) = store_url(target, options)? else { return Ok(None) };
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    install_crypto_provider();
     s3::open(&url, options, environment, Timeouts::BULK).map(Some).map_err(|error| failed("open", target, &error))
 }
 
@@ -372,6 +371,12 @@ fn read_keys(path: &FilePath) -> Result<(EncryptionKey, Vec<EncryptionKey>), Bac
         BackupError::Store(cause) => BackupError::Key { reason: cause.to_string() },
         error => error,
     })
+}
+
+/// Makes ring the cryptography of the HTTP client, unless the process has chosen one already.
+#[expect(deprecated, reason = "the post-quantum provider, aws-lc-rs, would be a second cryptography library")]
+fn install_crypto_provider() {
+    let _ = rustls::crypto::ring::default_provider().install_default();
 }
 
 #[cfg(test)]

@@ -469,7 +469,7 @@ impl Vault for FailingReads<'_> {
     }
 
     fn get(&self, name: &str) -> Result<Option<Bytes>, BackupError> {
-        let left = self.1.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |left| left.checked_sub(1));
+        let left = self.1.try_update(Ordering::Relaxed, Ordering::Relaxed, |left| left.checked_sub(1));
         left.map_err(|_| BackupError::Target { what: "read", name: name.to_owned(), reason: "injected".to_owned() })?;
         self.0.get(name)
     }

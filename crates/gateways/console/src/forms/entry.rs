@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use counterfoil_proto::v1 as pb;
-use maud::Markup;
+use maud::Html;
 use pb::command::Body as Command;
 use tonic::Status;
 
@@ -27,7 +27,7 @@ const DEMO_EXCEPTION: &str = ", except for the orders of the demo accounts,";
 #[derive(Debug)]
 pub struct Entry {
     pub command: Command,
-    pub description: Markup,
+    pub description: Html,
     pub subject: Subject,
 }
 

@@ -2,7 +2,7 @@
 
 use counterfoil_client::format::enum_name;
 use counterfoil_proto::schema::{Entity, Meaning};
-use maud::{Markup, html};
+use maud::{Html, html};
 use prost_reflect::{EnumDescriptor, FieldDescriptor, Kind, MessageDescriptor};
 
 use super::units::Notation;
@@ -69,7 +69,7 @@ impl Field {
     }
 
     /// Renders the input element. An account field suggests the entries of the `datalist` with the id `accounts`.
-    pub fn input(&self, message: &MessageDescriptor, accounts: Option<&str>) -> Markup {
+    pub fn input(&self, message: &MessageDescriptor, accounts: Option<&str>) -> Html {
         let descriptor = self.descriptor(message);
         let meaning = Meaning::of(&descriptor);
         let is_decimal = matches!(meaning, Some(Meaning::Amount(_) | Meaning::Price(_)));

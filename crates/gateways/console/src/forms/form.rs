@@ -1,7 +1,7 @@
 //! A form that submits one command.
 
 use counterfoil_proto::{schema, v1 as pb};
-use maud::{Markup, html};
+use maud::{Html, html};
 use prost_reflect::{DynamicMessage, Kind, MessageDescriptor, Value};
 use tonic::Status;
 
@@ -20,7 +20,7 @@ pub struct Form {
     pub command: &'static str,
     pub fields: &'static [Field],
     /// Renders the sentence that the user confirms.
-    pub describe: fn(&Values) -> Markup,
+    pub describe: fn(&Values) -> Html,
 }
 
 impl Form {
@@ -33,7 +33,7 @@ impl Form {
     }
 
     /// Renders the form. The fields that have a value in `fixed` are hidden.
-    pub fn render(&self, fixed: &Query) -> Markup {
+    pub fn render(&self, fixed: &Query) -> Html {
         let message = self.message();
         self.frame(&html! {
             @for field in self.fields {
@@ -46,7 +46,7 @@ impl Form {
     }
 
     /// Renders the form's title and button around its input elements.
-    pub fn frame(&self, inputs: &Markup) -> Markup {
+    pub fn frame(&self, inputs: &Html) -> Html {
         html! {
             h2 { (self.title) }
             form.sheet action=(format!("/enter/{}", self.name)) {
@@ -60,7 +60,7 @@ impl Form {
     ///
     /// # Errors
     /// Returns an error if a field is invalid, a name is unknown or an API call fails.
-    pub async fn read(&self, client: &ApiClient, form: &Query) -> Result<(pb::command::Body, Markup), Status> {
+    pub async fn read(&self, client: &ApiClient, form: &Query) -> Result<(pb::command::Body, Html), Status> {
         let mut body = DynamicMessage::new(self.message());
         let values = parse::fill(client, &mut body, self.fields, form).await?;
         let mut command = DynamicMessage::new(schema::descriptor::<pb::Command>());

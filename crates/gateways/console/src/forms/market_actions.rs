@@ -1,7 +1,7 @@
 //! The actions that a market's page offers to its operators.
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::field::Field;
 use super::form::Form;
@@ -21,7 +21,7 @@ pub const MARKET_ACTIONS: &[Form] = &[Form {
 }];
 
 /// Renders the actions, if access control is enabled and the user is an operator of the market.
-pub fn forms(viewer: &Viewer, market: &pb::Market) -> Option<Markup> {
+pub fn forms(viewer: &Viewer, market: &pb::Market) -> Option<Html> {
     let is_operator = viewer.may(pb::Role::Operator, pb::right::Over::MarketId(market.market_id));
     let fixed = Query::of(&[(MARKET.name, &market.symbol)]);
     (viewer.caller.enabled && is_operator).then(|| html! { @for action in MARKET_ACTIONS { (action.render(&fixed)) } })

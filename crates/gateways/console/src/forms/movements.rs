@@ -1,7 +1,7 @@
 //! The forms for transfers and stock movements.
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::field::Field;
 use super::form::Form;
@@ -60,8 +60,8 @@ const fn stock_fields(from: &'static str, to: &'static str) -> [Field; 5] {
     ]
 }
 
-fn describe(values: &Values, verb: &str) -> Markup {
-    let lot = values.get("lot").filter(|lot| !lot.0.is_empty());
+fn describe(values: &Values, verb: &str) -> Html {
+    let lot = values.get("lot").filter(|&lot| !lot.clone().into_string().is_empty());
     html! {
         (values["quantity"]) @if let Some(lot) = lot { " of lot " (lot) }
         " will be " (verb) " from account " (values["from"]) " to account " (values["to"]) "."
@@ -69,13 +69,13 @@ fn describe(values: &Values, verb: &str) -> Markup {
 }
 
 /// Renders the form for a transfer from an account, if access control is enabled and the user is a trader.
-pub fn transfer(viewer: &Viewer, account: &pb::Account) -> Option<Markup> {
+pub fn transfer(viewer: &Viewer, account: &pb::Account) -> Option<Html> {
     let fixed = Query::of(&[("from", &account.account_id.to_string())]);
     (viewer.caller.enabled && viewer.trades_for(account.account_id, &account.name)).then(|| TRANSFER.render(&fixed))
 }
 
 /// Renders the stock form for a plant, if access control is enabled and the user is a planner.
-pub fn stock(viewer: &Viewer, plant: &pb::Plant) -> Option<Markup> {
+pub fn stock(viewer: &Viewer, plant: &pb::Plant) -> Option<Html> {
     if !viewer.caller.enabled || !viewer.may(pb::Role::Planner, pb::right::Over::PlantId(plant.plant_id)) {
         return None;
     }

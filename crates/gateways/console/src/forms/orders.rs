@@ -4,7 +4,7 @@
 //! the same command, even if the order has changed in the meantime.
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use pb::command::Body as Command;
 use tonic::Status;
 
@@ -56,7 +56,7 @@ pub const AMEND: &[Field] = &[
 pub const OLD_STOP: &[Field] = &[Field::optional("old_stop", "stop_price", "Previous stop price")];
 
 /// A command, its description and its order.
-type OrderCommand = (Command, Markup, OrderContext);
+type OrderCommand = (Command, Html, OrderContext);
 
 /// The order that a command places or changes.
 #[derive(Debug)]
@@ -107,7 +107,7 @@ async fn existing(client: &ApiClient, form: &Query) -> Result<(pb::Order, Instru
     Ok((order, instrument))
 }
 
-fn order_name(order: &pb::Order) -> Markup {
+fn order_name(order: &pb::Order) -> Html {
     html! {
         "The " (describe!(pb::Side, "SIDE", order.side)) " order " (order.order_id)
         " of account " (link(order.account_id))
@@ -178,7 +178,7 @@ impl OrderContext {
     ///
     /// # Errors
     /// Returns the API's error if the fee rates cannot be read.
-    pub async fn details(&self, client: &ApiClient) -> Result<Markup, Status> {
+    pub async fn details(&self, client: &ApiClient) -> Result<Html, Status> {
         let Some(exposure) = self.exposure else { return Ok(html! {}) };
         let (instrument, market) = (&self.instrument, &self.instrument.market);
         let fees = instrument.fees(client, self.account_id).await?;

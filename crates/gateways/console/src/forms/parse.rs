@@ -6,7 +6,7 @@ use std::fmt::Display;
 use counterfoil_client::{amounts, display};
 use counterfoil_proto::schema::{self, Entity, Meaning};
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use prost::Name;
 use prost_reflect::{DynamicMessage, FieldDescriptor, Kind, MessageDescriptor, ReflectMessage as _, Value};
 use tonic::Status;
@@ -19,7 +19,7 @@ use crate::http::query::Query;
 use crate::view::accounts::named_link;
 
 /// The value of each form field as the confirmation page shows it, by name. It is empty if the field is empty.
-pub type Values = BTreeMap<&'static str, Markup>;
+pub type Values = BTreeMap<&'static str, Html>;
 
 /// The way to read a field's text.
 #[derive(Debug)]
@@ -73,7 +73,7 @@ pub async fn fill(
     let mut values = Values::new();
     for input in inputs {
         if input.text.is_empty() && input.field.is_optional {
-            values.insert(input.field.name, Markup::default());
+            values.insert(input.field.name, Html::default());
             continue;
         }
         let (value, label) = Box::pin(input.parse(client, message)).await?;
@@ -141,12 +141,12 @@ impl<'a> Input<'a> {
     }
 
     /// Returns the field's value, and the value as the confirmation page shows it.
-    async fn parse(&self, client: &ApiClient, message: &DynamicMessage) -> Result<(Value, Markup), Status> {
+    async fn parse(&self, client: &ApiClient, message: &DynamicMessage) -> Result<(Value, Html), Status> {
         let text = self.text;
         if text.is_empty() {
             return Err(Status::invalid_argument(format!("{} is required.", self.field.label)));
         }
-        let (number, label): (i128, Markup) = match &self.parser {
+        let (number, label): (i128, Html) = match &self.parser {
             Parser::Text => return Ok((Value::String(text.to_owned()), html! { bdi { (text) } })),
             Parser::Choice(choices) => {
                 let choice = choices.iter().find(|choice| choice.text == text);
@@ -178,7 +178,7 @@ impl<'a> Input<'a> {
         Ok((value, label))
     }
 
-    async fn amount(&self, client: &ApiClient, message: &DynamicMessage, path: &str) -> Result<(i128, Markup), Status> {
+    async fn amount(&self, client: &ApiClient, message: &DynamicMessage, path: &str) -> Result<(i128, Html), Status> {
         let scopes = scopes(message, self.field.path);
         let places = match Meaning::of(&self.descriptor) {
             _ if schema::is_in_millionths(&self.descriptor) => Some(amounts::FINE_PLACES),

@@ -1,7 +1,7 @@
 //! The form that grants or revokes a role over a name prefix.
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::field::Field;
 use super::form::Form;
@@ -31,15 +31,15 @@ pub const PREFIX_ROLE: Form = Form {
     describe,
 };
 
-fn describe(values: &Values) -> Markup {
+fn describe(values: &Values) -> Html {
     html! {
-        (values["principal"]) @if values["change"].0 == "grant" { " will get" } @else { " will lose" }
+        (values["principal"]) @if values["change"].clone().into_string() == "grant" { " will get" } @else { " will lose" }
         " the role " (values["role"]) " on the accounts at or below " (values["prefix"])
         ", including those that are created later."
     }
 }
 
 /// Renders the form, if the user is an administrator.
-pub fn form(viewer: &Viewer) -> Option<Markup> {
+pub fn form(viewer: &Viewer) -> Option<Html> {
     viewer.administers().then(|| PREFIX_ROLE.render(&Query::default()))
 }

@@ -7,7 +7,7 @@ use counterfoil_client::{random_id, rejections};
 use counterfoil_http::Body;
 use counterfoil_proto::v1 as pb;
 use hyper::{Response, StatusCode};
-use maud::{Markup, html};
+use maud::{Html, html};
 use tonic::Status;
 
 use super::entry::{Entry, Subject, field_names};
@@ -25,7 +25,7 @@ pub async fn confirm(client: &ApiClient, viewer: &Viewer, kind: &str, form: &Que
     let id = parse_hex(form.get("id")).map_or_else(|| format!("{:032x}", random_id().0), |id| hex(&id));
     let details = match &entry.subject {
         Subject::Order(order) => order.details(client).await?,
-        _ => Markup::default(),
+        _ => Html::default(),
     };
     // Pass on the sequence that this page was rendered at. If the node restarts before the form is submitted, its reads
     // then wait until it has caught up with that sequence.
@@ -39,7 +39,7 @@ pub async fn confirm(client: &ApiClient, viewer: &Viewer, kind: &str, form: &Que
 }
 
 /// Renders the form that submits a command with this id.
-fn submission(action: &str, form: &Query, id: &str, label: &str, back_url: Option<String>) -> Markup {
+fn submission(action: &str, form: &Query, id: &str, label: &str, back_url: Option<String>) -> Html {
     html! {
         form.line method="post" action=(action) data-command {
             input type="hidden" name="id" value=(id);

@@ -38,7 +38,7 @@ fn every_field_exists_and_has_a_parser() {
 fn every_description_shows_values_of_its_own_fields() {
     for form in forms() {
         let values: Values = form.fields.iter().map(|field| (field.name, html! { "VALUE" })).collect();
-        assert!((form.describe)(&values).0.contains("VALUE"), "{}", form.command);
+        assert!((form.describe)(&values).into_string().contains("VALUE"), "{}", form.command);
     }
 }
 

@@ -12,7 +12,7 @@ use hyper::header::{
     X_CONTENT_TYPE_OPTIONS,
 };
 use hyper::{Response, StatusCode};
-use maud::Markup;
+use maud::Html;
 
 /// The content security policy. A page runs and loads only files that this node serves, so user-supplied text cannot
 /// execute even if it is not escaped. No other page can embed the console in a frame.
@@ -81,16 +81,17 @@ pub fn with_headers(status: StatusCode, kind: &'static str, body: Body) -> Respo
 }
 
 /// Builds an HTML response.
-pub fn page(status: StatusCode, page: Markup) -> Response<Body> {
+pub fn page(status: StatusCode, page: Html) -> Response<Body> {
     response(status, "text/html; charset=utf-8", to_html(&page).into())
 }
 
 /// Returns the HTML of `markup`, with invisible characters in its text, such as a zero-width space, shown as escape
 /// sequences. Attributes are left unchanged, because a form must submit the values that the user entered.
-pub fn to_html(markup: &Markup) -> String {
-    let mut html = String::with_capacity(markup.0.len());
+pub fn to_html(markup: &Html) -> String {
+    let source = markup.clone().into_string();
+    let mut html = String::with_capacity(source.len());
     // The templates escape angle brackets in text and attributes, so each one here delimits a tag.
-    for part in markup.0.split_inclusive('>') {
+    for part in source.split_inclusive('>') {
         let (text, tag) = part.split_at(part.find('<').unwrap_or(part.len()));
         html += &escape_hidden(text);
         html += tag;

@@ -2,7 +2,7 @@
 
 use counterfoil_client::audit::{Entry, Labels, entries, kind_name};
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::api::client::ApiClient;
 use crate::format::{INVALID_TIME_MESSAGE, NANOS_PER_MS, TIME_EXAMPLE, parse_time, time};
@@ -75,7 +75,7 @@ fn request(query: &Query) -> Result<pb::ListAuditTrailRequest, &'static str> {
     })
 }
 
-fn filter_form(query: &Query) -> Markup {
+fn filter_form(query: &Query) -> Html {
     html! {
         p {
             "Changes to permissions and reference data, denied requests, cluster operations and reads of the audit \
@@ -100,7 +100,7 @@ fn filter_form(query: &Query) -> Markup {
     }
 }
 
-fn rows(records: &[pb::Record], labels: &Labels) -> Markup {
+fn rows(records: &[pb::Record], labels: &Labels) -> Html {
     html! {
         @for record in records {
             @for entry in entries(record, labels) { (row(record.time, &entry)) }
@@ -108,7 +108,7 @@ fn rows(records: &[pb::Record], labels: &Labels) -> Markup {
     }
 }
 
-fn row(nanoseconds: u64, entry: &Entry) -> Markup {
+fn row(nanoseconds: u64, entry: &Entry) -> Html {
     let mut action = entry.action.clone();
     if let Some(first) = action.get_mut(..1) {
         first.make_ascii_uppercase();

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::time::Duration;
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use pb::event::Body;
 use tokio::time::timeout;
 use tonic::Status;
@@ -66,7 +66,7 @@ impl Markets {
         crate::format::grouped(&counterfoil_client::amounts::format(price, scale))
     }
 
-    fn link(&self, id: u32) -> Markup {
+    fn link(&self, id: u32) -> Html {
         let symbol = self.markets.get(&id).map_or_else(String::new, |market| market.symbol.clone());
         html! {
             a href=(format!("/markets/{id}")) {
@@ -87,7 +87,7 @@ impl Markets {
 }
 
 /// Renders a table of orders. With `may_trade`, each open order has links that amend and cancel it.
-pub fn list(orders: &[pb::Order], markets: &Markets, may_trade: bool) -> Markup {
+pub fn list(orders: &[pb::Order], markets: &Markets, may_trade: bool) -> Html {
     html! {
         @if orders.is_empty() {
             p.quiet { "No orders." }
@@ -173,7 +173,7 @@ pub async fn order(client: &ApiClient, viewer: &Viewer, order_id: u64) -> Result
         .part("fills", fills(&order, &answer.fills, &markets)))
 }
 
-fn summary(order: &pb::Order, markets: &Markets, principals: &Principals) -> Markup {
+fn summary(order: &pb::Order, markets: &Markets, principals: &Principals) -> Html {
     let id = hex(&order.client_order_id);
     html! {
         p.headline {
@@ -248,7 +248,7 @@ fn summary(order: &pb::Order, markets: &Markets, principals: &Principals) -> Mar
     }
 }
 
-fn fills(order: &pb::Order, fills: &[pb::Trade], markets: &Markets) -> Markup {
+fn fills(order: &pb::Order, fills: &[pb::Trade], markets: &Markets) -> Html {
     html! {
         h2 { "Trades" }
         @if fills.is_empty() {
@@ -357,7 +357,7 @@ fn is_filled(body: &Body, id: u64) -> bool {
 }
 
 impl Step {
-    fn describe(&self, order: &pb::Order, markets: &Markets, principals: &Principals) -> Markup {
+    fn describe(&self, order: &pb::Order, markets: &Markets, principals: &Principals) -> Html {
         let quantity = |quantity| markets.quantity(order, quantity);
         let by = match self.principal {
             0 => String::new(),
@@ -422,7 +422,7 @@ impl Step {
 }
 
 /// Renders a command's result.
-pub fn result(scope: &str, answer: &pb::GetCommandResultResponse, principals: &Principals) -> Markup {
+pub fn result(scope: &str, answer: &pb::GetCommandResultResponse, principals: &Principals) -> Html {
     let result = answer.result.clone().unwrap_or_default();
     let position = result.position.unwrap_or_default();
     html! {

@@ -3,7 +3,7 @@
 use std::collections::HashMap;
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use pb::right::Over;
 use tonic::Status;
 
@@ -43,7 +43,7 @@ impl ScopeNames {
     }
 
     /// Renders a role with its scope, or a group with the role that its members inherit.
-    fn grant(&self, right: &pb::Right, prefixes: &[pb::NamePrefix]) -> Markup {
+    fn grant(&self, right: &pb::Right, prefixes: &[pb::NamePrefix]) -> Html {
         let role = describe!(pb::Role, "ROLE", right.role);
         let name = |names: &HashMap<u32, String>, id: u32| names.get(&id).cloned().unwrap_or_else(|| id.to_string());
         html! {
@@ -109,7 +109,7 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer) -> Result<
     Ok(page.part("enter", forms::roles::form(viewer).unwrap_or_default()))
 }
 
-fn row(principal: &pb::Principal, names: &ScopeNames, now_ms: u64) -> Markup {
+fn row(principal: &pb::Principal, names: &ScopeNames, now_ms: u64) -> Html {
     let (groups, roles): (Vec<&pb::Right>, Vec<&pb::Right>) =
         principal.rights.iter().partition(|right| matches!(right.over, Some(Over::SameAsPrincipalId(_))));
     let audit_trail = Query::default().with("/audit", "principal", &principal.name);
@@ -131,7 +131,7 @@ fn row(principal: &pb::Principal, names: &ScopeNames, now_ms: u64) -> Markup {
     }
 }
 
-fn token(token: &pb::Token, now_ms: u64) -> Markup {
+fn token(token: &pb::Token, now_ms: u64) -> Html {
     let expiry_ms = token.expires_at / NANOS_PER_MS;
     let expiry = format_with(expiry_ms, "%Y-%m-%d %H:%M");
     html! {
@@ -149,8 +149,8 @@ fn token(token: &pb::Token, now_ms: u64) -> Markup {
 }
 
 /// Renders the entries of a table cell, one per line.
-fn entries(entries: impl Iterator<Item = Markup>) -> Markup {
-    let entries: Vec<Markup> = entries.collect();
+fn entries(entries: impl Iterator<Item = Html>) -> Html {
+    let entries: Vec<Html> = entries.collect();
     let (shown, collapsed) = entries.split_at(entries.len().min(ENTRIES_SHOWN));
     html! {
         @if shown.is_empty() { (PLACEHOLDER) }

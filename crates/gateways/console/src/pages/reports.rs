@@ -2,7 +2,7 @@
 
 use counterfoil_client::accounting::{TRIAL_BALANCE_COLUMNS, account_type, net_income, trial_balance_row};
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use pb::Grouping;
 use tonic::Status;
 
@@ -102,7 +102,7 @@ async fn assets(client: &ApiClient, report: &pb::GetTrialBalanceResponse) -> Res
     client.assets(ids.collect::<Vec<_>>()).await
 }
 
-fn filter_form(query: &Query) -> Markup {
+fn filter_form(query: &Query) -> Html {
     html! {
         form.line {
             (choice_input(query, "report", "Report", REPORTS))
@@ -122,7 +122,7 @@ fn filter_form(query: &Query) -> Markup {
     }
 }
 
-fn table(report: &pb::GetTrialBalanceResponse, assets: &Assets, grouping: Grouping) -> Markup {
+fn table(report: &pb::GetTrialBalanceResponse, assets: &Assets, grouping: Grouping) -> Html {
     let columns = match grouping {
         Grouping::Type => "Type | Asset | Debit: | Credit:",
         Grouping::Prefix => "Name prefix | Type | Asset | Debit: | Credit:",
@@ -152,7 +152,7 @@ fn table(report: &pb::GetTrialBalanceResponse, assets: &Assets, grouping: Groupi
     }
 }
 
-fn row(row: &pb::TrialBalanceRow, assets: &Assets, grouping: Grouping) -> Markup {
+fn row(row: &pb::TrialBalanceRow, assets: &Assets, grouping: Grouping) -> Html {
     html! {
         tr {
             @match grouping {

@@ -2,7 +2,7 @@
 
 use counterfoil_client::accounting::{transaction_change, transaction_state};
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::api::assets::Assets;
 use crate::api::client::ApiClient;
@@ -33,7 +33,7 @@ pub async fn list(client: &ApiClient, query: &Query) -> Result<Page, PageError> 
     Ok(Page::new(Section::Reports, "Transactions").at(Refresh::Never).part("filter", form).part("list", body))
 }
 
-async fn of_period(client: &ApiClient, query: &Query) -> Result<Markup, tonic::Status> {
+async fn of_period(client: &ApiClient, query: &Query) -> Result<Html, tonic::Status> {
     let request = pb::ListTransactionsRequest {
         from_date: filter::date(query, "from")?,
         through_date: filter::date(query, "through")?,
@@ -79,7 +79,7 @@ pub async fn page(client: &ApiClient, query: &Query, id: &str) -> Result<Page, P
         .part("changes", changes))
 }
 
-fn summary(transaction: &pb::TransactionDetails) -> Markup {
+fn summary(transaction: &pb::TransactionDetails) -> Html {
     html! {
         p.headline.wraps {
             @if !transaction.memo.is_empty() { bdi { (transaction.memo) } ": " }
@@ -113,7 +113,7 @@ fn summary(transaction: &pb::TransactionDetails) -> Markup {
     }
 }
 
-fn legs(transaction: &pb::TransactionDetails, assets: &Assets) -> Markup {
+fn legs(transaction: &pb::TransactionDetails, assets: &Assets) -> Html {
     html! {
         @if !transaction.legs.is_empty() {
             h2 { "Legs" }
@@ -142,7 +142,7 @@ fn legs(transaction: &pb::TransactionDetails, assets: &Assets) -> Markup {
     }
 }
 
-fn change(change: &pb::TransactionChange, legs: &[pb::LegState], assets: &Assets) -> Markup {
+fn change(change: &pb::TransactionChange, legs: &[pb::LegState], assets: &Assets) -> Html {
     html! {
         tr {
             td { time { (time(change.time)) } }

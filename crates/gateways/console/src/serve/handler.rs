@@ -90,7 +90,7 @@ impl Console {
         match rendered {
             Ok(response) => response,
             Err(problem) if problem.status() == StatusCode::UNAUTHORIZED => {
-                let error = Some(problem.message()).filter(|_| address.has_token);
+                let error = address.has_token.then(|| problem.message());
                 let to = request.uri().path_and_query().map_or("/", |to| to.as_str());
                 respond::page(problem.status(), sign_in::page(&viewer, to, error))
             }

@@ -13,7 +13,7 @@ use counterfoil_proto::keys::{SESSIONS_SINCE, TOKEN_PREFIX, is_session_id, sessi
 use counterfoil_proto::v1 as pb;
 use hyper::header::{COOKIE, HeaderMap, HeaderValue, SET_COOKIE};
 use hyper::{Response, StatusCode};
-use maud::{Markup, html};
+use maud::{Html, html};
 use tonic::{Code, Status};
 
 use super::request::PageRequest;
@@ -56,7 +56,7 @@ fn is_token(text: &str) -> bool {
 }
 
 /// Renders the sign-in form, which redirects to `to` on success. `error` is the error of the previous attempt.
-pub fn page(viewer: &Viewer, to: &str, error: Option<&str>) -> Markup {
+pub fn page(viewer: &Viewer, to: &str, error: Option<&str>) -> Html {
     frame(
         "Sign in",
         Section::Other,

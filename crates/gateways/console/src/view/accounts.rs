@@ -1,7 +1,7 @@
 //! Links to accounts and name prefixes.
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::format::describe;
 use crate::http::query::Query;
@@ -15,7 +15,7 @@ pub const SEPARATOR: char = ':';
 const COUNTERPARTIES_SHOWN: usize = 3;
 
 /// Renders the placeholder for a value that the user may not read.
-pub fn hidden() -> Markup {
+pub fn hidden() -> Html {
     html! {
         span.quiet title="You do not have permission to view this." { "hidden" }
     }
@@ -23,12 +23,12 @@ pub fn hidden() -> Markup {
 
 /// Renders a link to an account, or a placeholder if the id is 0 (hidden). The finished page shows the account's name
 /// instead of its number; see [`super::link_labels`].
-pub fn link(id: u64) -> Markup {
+pub fn link(id: u64) -> Html {
     named_link(id, "")
 }
 
 /// Like [`link`], for an account whose name is already known.
-pub fn named_link(id: u64, name: &str) -> Markup {
+pub fn named_link(id: u64, name: &str) -> Html {
     html! {
         @if id == 0 {
             (hidden())
@@ -41,7 +41,7 @@ pub fn named_link(id: u64, name: &str) -> Markup {
 }
 
 /// Renders a link to the tree of the accounts at or below `prefix`.
-pub fn prefix_link(prefix: &str, label: &str) -> Markup {
+pub fn prefix_link(prefix: &str, label: &str) -> Html {
     html! {
         a href=(Query::default().with("/accounts", "prefix", prefix)) { bdi { (label) } }
     }
@@ -55,7 +55,7 @@ pub fn prefixes(name: &str) -> impl Iterator<Item = (&str, &str)> {
 }
 
 /// Renders links to the account list and to each prefix of `name`.
-pub fn breadcrumbs(name: &str) -> Markup {
+pub fn breadcrumbs(name: &str) -> Html {
     html! {
         nav.breadcrumbs aria-label="Name prefixes" {
             a href="/accounts" { "All accounts" }
@@ -65,7 +65,7 @@ pub fn breadcrumbs(name: &str) -> Markup {
 }
 
 /// Renders the links to the first few counterparties, and counts the rest.
-pub fn counterparties(links: impl ExactSizeIterator<Item = Markup>) -> Markup {
+pub fn counterparties(links: impl ExactSizeIterator<Item = Html>) -> Html {
     let omitted = links.len().saturating_sub(COUNTERPARTIES_SHOWN);
     html! {
         @for (index, link) in links.take(COUNTERPARTIES_SHOWN).enumerate() {
@@ -76,7 +76,7 @@ pub fn counterparties(links: impl ExactSizeIterator<Item = Markup>) -> Markup {
     }
 }
 
-pub fn state(account: &pb::Account) -> Markup {
+pub fn state(account: &pb::Account) -> Html {
     let is_active = account.state == pb::AccountState::Active as i32;
     html! {
         span.tag.bad[!is_active] { (describe!(pb::AccountState, "ACCOUNT_STATE", account.state)) }

@@ -1,7 +1,7 @@
 //! Server-rendered SVG charts. Coordinates are percentages, so a chart fits any screen without scaling its text.
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// A chart's full width or height, in hundredths of a percent.
 pub const WHOLE: u64 = 10_000;
@@ -16,7 +16,7 @@ pub fn per_cent(hundredths: u64) -> String {
 
 /// Renders the depth chart: the cumulative bid and ask quantity at each price. It omits levels that are far from
 /// the others, because one distant order would squeeze the rest of the book into a line.
-pub fn depth(book: &pb::GetBookResponse) -> Markup {
+pub fn depth(book: &pb::GetBookResponse) -> Html {
     let distance = |levels: &[pb::BookLevel], level: &pb::BookLevel| level.price.abs_diff(levels[0].price);
     let sides = [&book.bids, &book.asks].into_iter();
     let mut distances: Vec<u64> = sides.flat_map(|side| side.iter().map(move |level| distance(side, level))).collect();
@@ -55,7 +55,7 @@ pub fn depth(book: &pb::GetBookResponse) -> Markup {
 }
 
 /// Renders a horizontal bar that fills `value / most` of the available width.
-pub fn bar(class: &str, value: u64, most: u64) -> Markup {
+pub fn bar(class: &str, value: u64, most: u64) -> Html {
     let part = u128::from(value) * 10_000 / u128::from(most.max(1));
     html! {
         svg.bar.(class) aria-hidden="true" {
@@ -67,7 +67,7 @@ pub fn bar(class: &str, value: u64, most: u64) -> Markup {
 /// A bar in a Gantt chart.
 #[derive(Debug)]
 pub struct Span {
-    pub name: Markup,
+    pub name: Html,
     pub from_day: i32,
     pub until_day: i32,
     /// The progress, in hundredths of a percent.
@@ -78,7 +78,7 @@ pub struct Span {
 }
 
 /// Renders a Gantt chart: one row per span, on a shared axis of days.
-pub fn days(spans: &[Span], today: i32, day: impl Fn(i32) -> String) -> Markup {
+pub fn days(spans: &[Span], today: i32, day: impl Fn(i32) -> String) -> Html {
     let from = spans.iter().map(|span| span.from_day).min().unwrap_or(today).min(today);
     let until = spans.iter().map(|span| span.until_day).max().unwrap_or(today).max(today);
     let length = i64::from(until) - i64::from(from) + 1;

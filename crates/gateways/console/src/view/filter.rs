@@ -2,7 +2,7 @@
 
 use counterfoil_client::dates;
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use tonic::{Code, Status};
 
 use crate::api::client::ApiClient;
@@ -27,7 +27,7 @@ pub fn choice<T: Copy>(query: &Query, name: &str, choices: &Choices<T>) -> Resul
 }
 
 /// Renders a drop-down field.
-pub fn choice_input<T>(query: &Query, name: &str, label: &str, choices: &Choices<T>) -> Markup {
+pub fn choice_input<T>(query: &Query, name: &str, label: &str, choices: &Choices<T>) -> Html {
     html! {
         label {
             (label) " "
@@ -49,7 +49,7 @@ pub fn basis(query: &Query) -> Result<pb::DateBasis, Status> {
 }
 
 /// Renders the field for [`basis`].
-pub fn basis_input(query: &Query) -> Markup {
+pub fn basis_input(query: &Query) -> Html {
     choice_input(query, "basis", "Basis", BASES)
 }
 
@@ -67,7 +67,7 @@ pub fn date(query: &Query, name: &str) -> Result<String, Status> {
 }
 
 /// Renders a field for [`date`].
-pub fn date_input(query: &Query, name: &str, label: &str) -> Markup {
+pub fn date_input(query: &Query, name: &str, label: &str) -> Html {
     html! {
         label { (label) " " input type="date" name=(name) value=(query.get(name)); }
     }
@@ -85,7 +85,7 @@ pub async fn asset(client: &ApiClient, query: &Query) -> Result<u32, Status> {
 }
 
 /// Renders the field for [`asset`].
-pub fn asset_input(query: &Query) -> Markup {
+pub fn asset_input(query: &Query) -> Html {
     html! {
         label { "Asset " input name="asset" value=(query.get("asset")) placeholder="All" size="8"; }
     }
@@ -96,7 +96,7 @@ pub fn asset_input(query: &Query) -> Markup {
 ///
 /// # Errors
 /// Returns `status` if it is any other error.
-pub fn problem(status: Status) -> Result<Markup, Status> {
+pub fn problem(status: Status) -> Result<Html, Status> {
     match status.code() {
         Code::InvalidArgument | Code::NotFound => Ok(html! { p.alert { (status.message()) } }),
         _ => Err(status),

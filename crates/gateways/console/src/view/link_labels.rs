@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use maud::{Markup, PreEscaped};
+use maud::Html;
 use tonic::Status;
 
 use super::accounts;
@@ -26,27 +26,28 @@ impl AccountNames {
     ///
     /// # Errors
     /// Returns the API's error if the call fails.
-    pub async fn linked_from(client: &ApiClient, bodies: &[&Markup]) -> Result<Self, Status> {
+    pub async fn linked_from(client: &ApiClient, bodies: &[&Html]) -> Result<Self, Status> {
         let mut ids = BTreeSet::new();
-        for body in bodies {
-            ids.extend(body.0.split(LINK_START).skip(1).filter_map(leading_number));
+        for &body in bodies {
+            ids.extend(body.clone().into_string().split(LINK_START).skip(1).filter_map(leading_number));
         }
         client.account_names(ids.into_iter().collect()).await
     }
 
     /// Replaces the number in each [`accounts::link`] with the account's name, if it has one.
-    pub fn label_links(&self, body: &Markup) -> Markup {
-        let mut pieces = body.0.split(LINK_START);
+    pub fn label_links(&self, body: &Html) -> Html {
+        let source = body.clone().into_string();
+        let mut pieces = source.split(LINK_START);
         let mut html = pieces.next().unwrap_or_default().to_owned();
         for piece in pieces {
             let plain_link =
                 leading_number(piece).and_then(|id| Some((id, piece.strip_prefix(&format!("{id}\">{id}</a>"))?)));
             match plain_link {
-                Some((id, rest)) => html.extend([accounts::named_link(id, self.get(id)).0.as_str(), rest]),
+                Some((id, rest)) => html.extend([accounts::named_link(id, self.get(id)).into_string().as_str(), rest]),
                 None => html.extend([LINK_START, piece]),
             }
         }
-        PreEscaped(html)
+        Html::from_already_escaped(html)
     }
 }
 

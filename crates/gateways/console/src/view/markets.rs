@@ -2,7 +2,7 @@
 
 use counterfoil_client::health::schedule_finding;
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::api::instrument::Instrument;
 use crate::format::{
@@ -13,7 +13,7 @@ use crate::format::{
 const MINUTE_FORMAT: &str = "%Y-%m-%d %H:%M";
 
 /// Renders the percentage change from the price `before` to the price `last`.
-pub fn change(before: u64, last: u64) -> Markup {
+pub fn change(before: u64, last: u64) -> Html {
     if before == 0 || last == 0 {
         return html! { (PLACEHOLDER) };
     }
@@ -27,7 +27,7 @@ pub fn change(before: u64, last: u64) -> Markup {
 }
 
 /// Renders a market's phase, or that it is suspended or delisted.
-pub fn phase(market: &pb::Market) -> Markup {
+pub fn phase(market: &pb::Market) -> Html {
     html! {
         span.tag.bad[market.phase() != pb::Phase::Continuous] {
             @if market.delisted {
@@ -42,7 +42,7 @@ pub fn phase(market: &pb::Market) -> Markup {
 }
 
 /// Renders a warning if the schedule of one of these markets ends soon or has ended.
-pub fn schedule_warning(markets: &[pb::Market], now_ms: u64) -> Markup {
+pub fn schedule_warning(markets: &[pb::Market], now_ms: u64) -> Html {
     html! {
         @if let Some(finding) = schedule_finding(markets, now_ms * NANOS_PER_MS) {
             p.alert { (with_code(&sentence(finding.message))) }
@@ -51,7 +51,7 @@ pub fn schedule_warning(markets: &[pb::Market], now_ms: u64) -> Markup {
 }
 
 /// Renders why a market does not trade continuously.
-pub fn notices(market: &pb::Market) -> Markup {
+pub fn notices(market: &pb::Market) -> Html {
     let notice = match market.phase() {
         _ if market.delisted => Some("The market is delisted. It accepts no orders and will not reopen."),
         _ if market.suspended => {
@@ -76,7 +76,7 @@ pub fn notices(market: &pb::Market) -> Markup {
 }
 
 /// Renders the top of a market's page.
-pub fn summary(instrument: &Instrument, statistics: &pb::MarketStatistics, now_ms: u64) -> Markup {
+pub fn summary(instrument: &Instrument, statistics: &pb::MarketStatistics, now_ms: u64) -> Html {
     let market = &instrument.market;
     let (day, recent) = (statistics.day.unwrap_or_default(), statistics.last_24_hours.unwrap_or_default());
     let price = |price| instrument.known_price(price);

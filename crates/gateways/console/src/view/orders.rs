@@ -1,13 +1,13 @@
 //! The states of orders and trades in words, and the links that act on an order.
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::format::describe;
 use crate::http::query::Query;
 
 /// Renders a side in its colour.
-pub fn side(number: i32) -> Markup {
+pub fn side(number: i32) -> Html {
     let class = if number == pb::Side::Buy as i32 { "bid" } else { "ask" };
     html! {
         span.(class) { (describe!(pb::Side, "SIDE", number)) }
@@ -62,7 +62,7 @@ pub fn screen_url(market_id: u32, account_id: u64, query: &Query, field: &str, v
 }
 
 /// Renders the links that amend and cancel an open order.
-pub fn order_actions(order: &pb::Order, query: &Query) -> Markup {
+pub fn order_actions(order: &pb::Order, query: &Query) -> Html {
     let id = order.order_id.to_string();
     let cancel = Query::of(&[("interval", query.get("interval"))]).with("/enter/cancel", "order", &id);
     html! {
@@ -73,7 +73,7 @@ pub fn order_actions(order: &pb::Order, query: &Query) -> Markup {
 }
 
 /// Renders the tags of a trade that was cancelled or that corrects another trade.
-pub fn trade_tags(is_cancelled: bool, corrects_trade_id: u64) -> Markup {
+pub fn trade_tags(is_cancelled: bool, corrects_trade_id: u64) -> Html {
     html! {
         @if is_cancelled { " " span.tag.bad { "cancelled" } }
         @if corrects_trade_id != 0 {

@@ -3,7 +3,7 @@
 use counterfoil_client::health::SILENCE_MAX_MS;
 use counterfoil_proto::v1 as pb;
 use hyper::StatusCode;
-use maud::{DOCTYPE, Markup, html};
+use maud::{DOCTYPE, Html, html};
 use tonic::{Code, Status};
 
 use crate::api::account_names::AccountNames;
@@ -63,7 +63,7 @@ pub struct Page {
 #[derive(Debug)]
 pub struct Part {
     pub id: &'static str,
-    pub body: Markup,
+    pub body: Html,
 }
 
 impl Page {
@@ -78,7 +78,7 @@ impl Page {
     }
 
     /// Appends a part.
-    pub fn part(mut self, id: &'static str, body: Markup) -> Self {
+    pub fn part(mut self, id: &'static str, body: Html) -> Self {
         self.parts.push(Part { id, body });
         self
     }
@@ -151,7 +151,7 @@ pub fn stale_warning(status: &pb::GetStatusResponse) -> Option<String> {
 pub const STATUS_LINE_ID: &str = "standing";
 
 /// Renders the status line: the node's role, its last event, the current time and any staleness warning.
-pub fn status_line(viewer: &Viewer) -> Markup {
+pub fn status_line(viewer: &Viewer) -> Html {
     let status = &viewer.status;
     let role = match status.leader_id {
         0 => "(no leader)".to_owned(),
@@ -177,7 +177,7 @@ pub fn status_line(viewer: &Viewer) -> Markup {
 }
 
 /// Renders a page as a complete HTML document.
-pub fn document(page: &Page, viewer: &Viewer) -> Markup {
+pub fn document(page: &Page, viewer: &Viewer) -> Html {
     frame(
         &page.title,
         page.nav_section,
@@ -192,7 +192,7 @@ pub fn document(page: &Page, viewer: &Viewer) -> Markup {
 }
 
 /// Renders an error page.
-pub fn error_page(problem: &PageError, viewer: &Viewer) -> Markup {
+pub fn error_page(problem: &PageError, viewer: &Viewer) -> Html {
     frame(
         "Unable to load this page",
         Section::Other,
@@ -218,7 +218,7 @@ pub fn error_page(problem: &PageError, viewer: &Viewer) -> Markup {
 }
 
 /// Renders the document head, the navigation and the status line around `body`.
-pub fn frame(title: &str, nav_section: Section, is_live: bool, viewer: &Viewer, body: &Markup) -> Markup {
+pub fn frame(title: &str, nav_section: Section, is_live: bool, viewer: &Viewer, body: &Html) -> Html {
     // The node's status is not fetched for a user who must sign in or has no role.
     let has_status = viewer.status.node_id != 0;
     let sections = SECTIONS.iter().filter(|(_, path, _)| has_status && viewer.may_open(path, &AccountNames::default()));
@@ -269,7 +269,7 @@ pub fn frame(title: &str, nav_section: Section, is_live: bool, viewer: &Viewer, 
 }
 
 /// Renders the user's name and the sign-in or sign-out control, if access control is enabled.
-fn who(viewer: &Viewer) -> Markup {
+fn who(viewer: &Viewer) -> Html {
     let caller = &viewer.caller;
     html! {
         @if caller.enabled {

@@ -1,7 +1,7 @@
 //! The pages that a user may open. Tabs and links to other pages are omitted.
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, PreEscaped};
+use maud::Html;
 use pb::Role;
 use pb::right::Over;
 
@@ -30,8 +30,9 @@ impl Viewer {
     }
 
     /// Removes the `href` of each link that the user may not open, which leaves the link's text.
-    pub fn without_forbidden_links(&self, body: &Markup, names: &AccountNames) -> Markup {
-        let mut pieces = body.0.split(LINK_START);
+    pub fn without_forbidden_links(&self, body: &Html, names: &AccountNames) -> Html {
+        let source = body.clone().into_string();
+        let mut pieces = source.split(LINK_START);
         let mut html = pieces.next().unwrap_or_default().to_owned();
         for piece in pieces {
             match piece.split_once('"') {
@@ -39,7 +40,7 @@ impl Viewer {
                 _ => html.extend([LINK_START, piece]),
             }
         }
-        PreEscaped(html)
+        Html::from_already_escaped(html)
     }
 }
 

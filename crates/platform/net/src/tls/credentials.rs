@@ -90,7 +90,7 @@ impl TlsFiles {
             expiries.push((path.clone(), found.iter().filter_map(until).max()));
             loaded_cas.extend(found);
         }
-        let (roots, provider) = (Arc::new(roots), Arc::new(rustls::crypto::ring::default_provider()));
+        let (roots, provider) = (Arc::new(roots), crypto_provider());
         let unfit = |error: rustls::Error| TlsError::new(&self.certificate, error);
         let accepts = WebPkiClientVerifier::builder_with_provider(Arc::clone(&roots), Arc::clone(&provider));
         let accepts = accepts.build().map_err(|error| TlsError::new(&self.certificate, error))?;
@@ -137,7 +137,7 @@ pub(super) fn config_without_client_cert(
     for certificate in certificates(authority, &pem)? {
         roots.add(certificate).map_err(|error| TlsError::new(authority, error))?;
     }
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = crypto_provider();
     let client = ClientConfig::builder_with_provider(provider).with_protocol_versions(&[&TLS13]);
     let client = client.map_err(|error| TlsError::new(authority, error))?;
     let mut client = client.with_root_certificates(roots).with_no_client_auth();
@@ -391,6 +391,13 @@ impl Credentials {
     fn with<T>(&self, read_state: impl FnOnce(&CredentialState) -> T) -> T {
         read_state(&self.0.loaded.read().unwrap_or_else(PoisonError::into_inner))
     }
+}
+
+/// Returns the cryptography of every TLS connection, which is ring's.
+#[must_use]
+#[expect(deprecated, reason = "the post-quantum provider, aws-lc-rs, would be a second cryptography library")]
+pub fn crypto_provider() -> Arc<rustls::crypto::CryptoProvider> {
+    Arc::new(rustls::crypto::ring::default_provider())
 }
 
 #[cfg(test)]

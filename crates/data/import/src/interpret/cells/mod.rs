@@ -236,7 +236,7 @@ impl<'a> Reader<'a> {
         let text = self.columns.text(row, field);
         // Some lists repeat the heading instead of "yes".
         let by_word =
-            || Some(!text.is_empty()).filter(|_| text.is_empty() || folded(text) == folded(&self.columns.name(field)));
+            || (text.is_empty() || folded(text) == folded(&self.columns.name(field))).then_some(!text.is_empty());
         words::flag(text).or_else(by_word).ok_or_else(|| (field, format!("{text:?} is neither yes nor no")))
     }
 

@@ -99,7 +99,7 @@ impl Model {
         let notional = self.notional(market, price, quantity);
         let basis =
             new.fees.map_or(FeeBasis::Rates(self.current_rates(market, [buyer, seller], None)), FeeBasis::Fixed);
-        let fee_basis = Some(basis).filter(|_| self.level >= 4);
+        let fee_basis = (self.level >= 4).then_some(basis);
         let terms =
             TradeTerms { market, buyer, seller, price, quantity, notional, fees: TradeFees::default(), fee_basis };
         TradeTerms { fees: self.fees_alone(&terms, basis, None), ..terms }
@@ -370,7 +370,7 @@ impl Model {
         let expected = self.fees_alone(old, current, trade.taker_side);
         let fits =
             expected.buyer.0.abs_diff(old.fees.buyer.0) <= 2 && expected.seller.0.abs_diff(old.fees.seller.0) <= 2;
-        let fee_basis = old.fee_basis.or(Some(current).filter(|_| fits && self.level >= 4));
+        let fee_basis = old.fee_basis.or((fits && self.level >= 4).then_some(current));
         let notional = self.notional(old.market, price, quantity);
         let mut new = TradeTerms { price, quantity, notional, fee_basis, ..*old };
         let withheld = self.is_rounded(&new, trade.taker_side).into();

@@ -44,7 +44,8 @@ impl Order {
         if let Some(Price(stop)) = self.terms.stop.filter(|_| self.reached.is_none() && self.is_reached_by(price)) {
             self.reached = Some((at, if self.new.side == Side::Buy { stop } else { u64::MAX - stop }.into()));
             let trailed = self.trails() && level >= VENUE_RULES;
-            self.reached_trail = Some((self.terms.trail.take(), self.terms.trail_rate.take())).filter(|_| trailed);
+            let trail = (self.terms.trail.take(), self.terms.trail_rate.take());
+            self.reached_trail = trailed.then_some(trail);
             self.trails_since = self.trails_since.filter(|_| trailed);
         }
     }

@@ -111,7 +111,8 @@ impl Oracle {
             }
             EventBody::WorkOrderChanged(it) => {
                 let cost = self.cost(&it.order);
-                let rest = Some(cost.take_all()).filter(|_| !cost.is_irregular);
+                let all = cost.take_all();
+                let rest = (!cost.is_irregular).then_some(all);
                 self.coverage.see_if(rest > Some(0), "ended with work in progress");
                 return self.expect(product(&it.order), InProgress, Scrapped, rest.map(|rest| -rest));
             }
@@ -195,7 +196,7 @@ impl Oracle {
             value += take(unused, if order.backflush { i128::MAX } else { i128::from(line.required.0) * units }).value;
         }
         value += cost.operations.range_mut(..=last_operation).map(|(_, it)| take(it, units).value).sum::<i128>();
-        Some(value).filter(|_| !cost.is_irregular)
+        (!cost.is_irregular).then_some(value)
     }
 
     fn complete(&mut self, it: &WorkOrderCompleted, fold: &Fold) {

@@ -95,7 +95,8 @@ async fn stored_positions_equal_the_fold_and_recover_from_revisions() {
         for _ in 0..300 {
             venue.step();
             let account = *venue.random.pick(&TRADERS);
-            let market = Some(venue.random.pick(&MARKETS).0).filter(|_| venue.random.chance(80));
+            let picked = venue.random.pick(&MARKETS).0;
+            let market = venue.random.chance(80).then_some(picked);
             let Some(stored) = venue.store.ledger().trade_totals(account, market) else {
                 revised.insert((account, market));
                 continue;

@@ -2,7 +2,7 @@
 
 use counterfoil_client::accounting::{account_type, entry_side, on_normal_side};
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::{holds, postings};
 use crate::api::assets::Assets;
@@ -71,7 +71,7 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, account: &
     })
 }
 
-fn description(account: &pb::Account, may_trade: bool) -> Markup {
+fn description(account: &pb::Account, may_trade: bool) -> Html {
     html! {
         @if !account.name.is_empty() { (breadcrumbs(&account.name)) }
         p {
@@ -101,7 +101,7 @@ fn order_list(
     query: &Query,
     account_id: u64,
     may_trade: bool,
-) -> Markup {
+) -> Html {
     let path = format!("/accounts/{account_id}");
     let has_ended = query.get("orders") == ALL;
     html! {
@@ -137,7 +137,7 @@ async fn past(
     Ok(Some((at, client.call(request).await?.balances)))
 }
 
-fn past_form(query: &Query, past: Option<&(u64, Vec<pb::Balance>)>, assets: &Assets, account: &pb::Account) -> Markup {
+fn past_form(query: &Query, past: Option<&(u64, Vec<pb::Balance>)>, assets: &Assets, account: &pb::Account) -> Html {
     html! {
         form.line {
             label {
@@ -155,7 +155,7 @@ fn past_form(query: &Query, past: Option<&(u64, Vec<pb::Balance>)>, assets: &Ass
     }
 }
 
-fn balances(balances: &[pb::Balance], assets: &Assets, account: &pb::Account) -> Markup {
+fn balances(balances: &[pb::Balance], assets: &Assets, account: &pb::Account) -> Html {
     let (account_id, side) = (account.account_id, account.normal_side());
     let any_blocked = balances.iter().any(|balance| balance.blocked != 0);
     html! {

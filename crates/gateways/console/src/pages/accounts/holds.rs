@@ -1,7 +1,7 @@
 //! The reservations on an account, and the holds that it pays or receives.
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use tonic::Status;
 
 use crate::api::assets::Assets;
@@ -18,7 +18,7 @@ const HOLDS_SHOWN: u32 = 25;
 const PAGE_FIELD: &str = "holds";
 
 /// Renders what an account's reserved balances are reserved for.
-pub fn reservations(response: &pb::GetAccountResponse, assets: &Assets) -> Markup {
+pub fn reservations(response: &pb::GetAccountResponse, assets: &Assets) -> Html {
     use pb::hold::Holder;
     let holder = |hold: &pb::Hold| match &hold.holder {
         Some(Holder::OrderId(id)) => html! { "order " a href=(format!("/orders/{id}")) { (id) } },
@@ -54,7 +54,7 @@ pub fn reservations(response: &pb::GetAccountResponse, assets: &Assets) -> Marku
 }
 
 /// Renders the pending transactions and transfers that an account pays or receives, or nothing if there are none.
-pub async fn pending(client: &ApiClient, query: &Query, account_id: u64) -> Result<Markup, Status> {
+pub async fn pending(client: &ApiClient, query: &Query, account_id: u64) -> Result<Html, Status> {
     let (page, consistency) = (query.page(PAGE_FIELD, HOLDS_SHOWN), client.read_consistency());
     let list = client.call(pb::ListHoldsRequest { account_id, page, consistency, ..Default::default() }).await?;
     let assets = client.assets(list.holds.iter().filter_map(|hold| Some(hold.leg.as_ref()?.asset_id))).await?;
@@ -75,7 +75,7 @@ pub async fn pending(client: &ApiClient, query: &Query, account_id: u64) -> Resu
     })
 }
 
-fn row(hold: &pb::HeldLeg, assets: &Assets, account_id: u64) -> Markup {
+fn row(hold: &pb::HeldLeg, assets: &Assets, account_id: u64) -> Html {
     let leg = hold.leg.clone().unwrap_or_default();
     html! {
         tr {

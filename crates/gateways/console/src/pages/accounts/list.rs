@@ -2,7 +2,7 @@
 //! of accounts, however many there are.
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use tonic::Status;
 
 use super::subtotals::SubtotalCache;
@@ -84,7 +84,7 @@ pub async fn list(
     Ok(layout(view, prefix, subtotals, accounts).at(refresh))
 }
 
-fn layout(view: View, prefix: &str, subtotals: Markup, accounts: Markup) -> Page {
+fn layout(view: View, prefix: &str, subtotals: Html, accounts: Html) -> Page {
     let filter = html! {
         form.line action="/search" {
             label { "Account, reference, key or ID " input name="q" required size="34"; }
@@ -105,7 +105,7 @@ fn layout(view: View, prefix: &str, subtotals: Markup, accounts: Markup) -> Page
     page.part("filter", filter).part("subtotals", subtotals).part("accounts", accounts)
 }
 
-async fn table(client: &ApiClient, rows: &[Row<'_>], has_next_page: bool) -> Result<Markup, Status> {
+async fn table(client: &ApiClient, rows: &[Row<'_>], has_next_page: bool) -> Result<Html, Status> {
     match (rows.is_empty(), has_next_page) {
         (false, _) => tree::table(client, rows).await,
         (true, true) => Ok(html! { p.quiet { "No matches yet. Try the next page." } }),

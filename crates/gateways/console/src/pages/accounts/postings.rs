@@ -2,7 +2,7 @@
 
 use counterfoil_client::accounting::on_normal_side;
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::api::assets::Assets;
 use crate::format::{hex, time};
@@ -12,7 +12,7 @@ use crate::view::table::head;
 use crate::view::transactions::{id_label, transaction_path, transfer_path};
 
 /// Renders a page of postings, with amounts on the account's normal side.
-pub fn history(list: &pb::ListPostingsResponse, assets: &Assets, query: &Query, account: &pb::Account) -> Markup {
+pub fn history(list: &pb::ListPostingsResponse, assets: &Assets, query: &Query, account: &pb::Account) -> Html {
     let path = format!("/accounts/{}", account.account_id);
     let asset = query.number::<u32>("asset").filter(|id| *id != 0);
     html! {
@@ -45,7 +45,7 @@ pub fn history(list: &pb::ListPostingsResponse, assets: &Assets, query: &Query, 
     }
 }
 
-fn row(entry: &pb::PostingEntry, assets: &Assets, account: &pb::Account) -> Markup {
+fn row(entry: &pb::PostingEntry, assets: &Assets, account: &pb::Account) -> Html {
     let posting = entry.posting.unwrap_or_default();
     let amount = |amount| assets.amount(posting.asset_id, on_normal_side(amount, account.normal_side()));
     html! {
@@ -82,7 +82,7 @@ fn row(entry: &pb::PostingEntry, assets: &Assets, account: &pb::Account) -> Mark
 
 /// Renders a link to a command's result. A posting without a command was caused by a timer: an expiry, or the scheduled
 /// end of an auction.
-fn command(entry: &pb::PostingEntry, account_id: u64) -> Markup {
+fn command(entry: &pb::PostingEntry, account_id: u64) -> Html {
     let id = hex(&entry.command_id);
     html! {
         @if entry.command_id_hidden {

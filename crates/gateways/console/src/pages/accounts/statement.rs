@@ -4,7 +4,7 @@ use counterfoil_client::accounting::{
     STATEMENT_COLUMNS, entry_kind, entry_side, name_or_number, on_normal_side, statement_balance_row, statement_row,
 };
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use tonic::Status;
 
 use crate::api::assets::Assets;
@@ -95,7 +95,7 @@ async fn assets(client: &ApiClient, statement: &pb::GetStatementResponse) -> Res
 }
 
 /// Renders the opening and closing balances, which only the first page has.
-fn balances(balances: &[pb::StatementBalance], assets: &Assets, side: pb::EntrySide) -> Markup {
+fn balances(balances: &[pb::StatementBalance], assets: &Assets, side: pb::EntrySide) -> Html {
     html! {
         @if !balances.is_empty() {
             div.table {
@@ -118,7 +118,7 @@ fn balances(balances: &[pb::StatementBalance], assets: &Assets, side: pb::EntryS
     }
 }
 
-fn row(line: &pb::StatementLine, assets: &Assets, side: pb::EntrySide, basis: pb::DateBasis) -> Markup {
+fn row(line: &pb::StatementLine, assets: &Assets, side: pb::EntrySide, basis: pb::DateBasis) -> Html {
     let recorded = format_with(line.time / NANOS_PER_MS, "%Y-%m-%d");
     let (date, other_basis, other_date) = match basis {
         pb::DateBasis::Recorded => (&recorded, "effective", &line.effective_date),

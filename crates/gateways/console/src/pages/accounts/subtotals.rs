@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use prost::Message as _;
 use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, timeout};
@@ -84,7 +84,7 @@ impl SubtotalCache {
     ///
     /// # Errors
     /// Returns the API's error if fetching an asset fails.
-    pub async fn render(&self, client: &ApiClient, viewer: &Viewer, prefix: &str) -> Result<Option<Markup>, Status> {
+    pub async fn render(&self, client: &ApiClient, viewer: &Viewer, prefix: &str) -> Result<Option<Html>, Status> {
         let report = match self.latest(client, viewer, prefix).await.map(|it| it.report) {
             None => return Ok(None),
             Some(Ok(report)) => report,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use counterfoil_client::accounting::account_type;
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use tonic::Status;
 
 use crate::api::assets::Assets;
@@ -112,7 +112,7 @@ pub fn arrange(accounts: &[pb::AccountBalances], skipped: usize, continues: Cont
 ///
 /// # Errors
 /// Returns the API's error if fetching an asset fails.
-pub async fn table(client: &ApiClient, rows: &[Row<'_>]) -> Result<Markup, Status> {
+pub async fn table(client: &ApiClient, rows: &[Row<'_>]) -> Result<Html, Status> {
     let mut ids = Vec::new();
     for sums in rows.iter().filter_map(|row| row.sums.as_ref()) {
         ids.extend(sums.not_zero().take(BALANCES_SHOWN).map(|(asset, _)| asset));
@@ -138,7 +138,7 @@ pub async fn table(client: &ApiClient, rows: &[Row<'_>]) -> Result<Markup, Statu
     })
 }
 
-fn render(row: &Row<'_>, assets: &Assets) -> Markup {
+fn render(row: &Row<'_>, assets: &Assets) -> Html {
     let account = if let Subject::Account(account) = row.subject { Some(account) } else { None };
     let name = match row.subject {
         Subject::Account(account) => named_link(account.account_id, row.label),
@@ -173,7 +173,7 @@ fn kind(account: &pb::Account) -> String {
     }
 }
 
-fn balance_cells(sums: &Sums, assets: &Assets) -> Markup {
+fn balance_cells(sums: &Sums, assets: &Assets) -> Html {
     let (debits, credits): (Vec<_>, Vec<_>) = sums.not_zero().take(BALANCES_SHOWN).partition(|(_, sum)| *sum < 0);
     let has_more = sums.is_partial || sums.not_zero().nth(BALANCES_SHOWN).is_some();
     html! {

@@ -3,18 +3,18 @@
 use counterfoil_client::backups::describe_scrub;
 use counterfoil_client::health::ARCHIVE_LAG_MAX;
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::api::client::ApiClient;
 use crate::format::{bytes, count, grouped, sentence, span, time};
 
 /// Renders the section. It is empty if the status is unavailable.
-pub async fn section(client: &ApiClient) -> Markup {
+pub async fn section(client: &ApiClient) -> Html {
     client.call_cached(pb::GetArchiveStatusRequest {}).await.map(|status| render(&status)).unwrap_or_default()
 }
 
 /// Renders the rows that the statuses of the backups and of the archive have in common.
-pub fn scrub_rows(second_target: &str, scrub: Option<&pb::ScrubStatus>) -> Markup {
+pub fn scrub_rows(second_target: &str, scrub: Option<&pb::ScrubStatus>) -> Html {
     html! {
         @if !second_target.is_empty() {
             dt { "Second target" }
@@ -29,7 +29,7 @@ pub fn scrub_rows(second_target: &str, scrub: Option<&pb::ScrubStatus>) -> Marku
     }
 }
 
-fn render(status: &pb::GetArchiveStatusResponse) -> Markup {
+fn render(status: &pb::GetArchiveStatusResponse) -> Html {
     let is_behind = u128::from(status.lag_ms) > ARCHIVE_LAG_MAX.as_millis();
     html! {
         h2 { "Archive" }

@@ -4,7 +4,7 @@ mod archive;
 
 use counterfoil_client::backups::describe_test_restore;
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use tokio::time::{Duration, timeout};
 
 use crate::api::client::ApiClient;
@@ -141,7 +141,7 @@ fn day(ranges: &[Range], begin: u64) -> &'static str {
     }
 }
 
-fn restore(ranges: &[Range], backups: &[pb::Backup], entered: &str, now: u64) -> Markup {
+fn restore(ranges: &[Range], backups: &[pb::Backup], entered: &str, now: u64) -> Html {
     let today = now - now % DAY_MS;
     let trial = backups.iter().filter_map(|backup| Some((backup, backup.check.as_ref().filter(|check| check.trial)?)));
     let trial = trial.max_by_key(|(_, check)| check.at_ms);
@@ -203,7 +203,7 @@ fn restore(ranges: &[Range], backups: &[pb::Backup], entered: &str, now: u64) ->
     }
 }
 
-fn state(status: &pb::GetBackupStatusResponse, problems: &[String]) -> Markup {
+fn state(status: &pb::GetBackupStatusResponse, problems: &[String]) -> Html {
     html! {
         h2 { "Status" }
         @if !status.alarm.is_empty() {
@@ -249,7 +249,7 @@ fn state(status: &pb::GetBackupStatusResponse, problems: &[String]) -> Markup {
     }
 }
 
-fn list_of(backups: &[pb::Backup]) -> Markup {
+fn list_of(backups: &[pb::Backup]) -> Html {
     html! {
         h2 { (count(backups.len(), "backup")) }
         @if !backups.is_empty() {
@@ -280,7 +280,7 @@ fn list_of(backups: &[pb::Backup]) -> Markup {
     }
 }
 
-fn checked(check: Option<&pb::BackupCheck>) -> Markup {
+fn checked(check: Option<&pb::BackupCheck>) -> Html {
     html! {
         @match check {
             None => "Not verified",

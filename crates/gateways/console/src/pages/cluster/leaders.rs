@@ -1,7 +1,7 @@
 //! The leadership history: a timeline, and a lookup of the leader at a given time.
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::format::{INVALID_TIME_MESSAGE, TIME_EXAMPLE, format_with, parse_time, time_ms};
 
@@ -42,7 +42,7 @@ fn describe_leader_at(terms: &[pb::TermLeader], at_ms: u64, now: u64) -> String 
 }
 
 /// Renders the timeline, the lookup form, and the result if a time was entered.
-pub fn led(terms: &[pb::TermLeader], entered: &str, now: u64) -> Markup {
+pub fn led(terms: &[pb::TermLeader], entered: &str, now: u64) -> Html {
     let answer = match parse_time(entered) {
         _ if entered.is_empty() => None,
         Some(at) => Some(format!("{} UTC: {}", time_ms(at), describe_leader_at(terms, at, now))),
@@ -65,7 +65,7 @@ pub fn led(terms: &[pb::TermLeader], entered: &str, now: u64) -> Markup {
 }
 
 /// Renders the leaders of the latest terms as bars on a shared time axis.
-fn chart(terms: &[pb::TermLeader], now: u64) -> Markup {
+fn chart(terms: &[pb::TermLeader], now: u64) -> Html {
     let shown = &terms[terms.len().saturating_sub(TERMS_SHOWN)..];
     let from = shown.first().map_or(now, |term| term.from_ms);
     let length = now.saturating_sub(from).max(1);

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use counterfoil_client::format::duration;
 use counterfoil_client::load::{LoadChart, LoadHistory, LoadSample};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::format::{PLACEHOLDER, clock_ms, grouped};
 
@@ -69,7 +69,7 @@ pub fn load_chart(history: &LoadHistory) -> LoadChart {
 }
 
 /// Renders the charts. Hovering over a column shows its values.
-pub fn charts(chart: &LoadChart) -> Markup {
+pub fn charts(chart: &LoadChart) -> Html {
     html! {
         h2 { "Load" }
         @if chart.peak() == LoadSample::default() {
@@ -83,7 +83,7 @@ pub fn charts(chart: &LoadChart) -> Markup {
     }
 }
 
-fn figure(metric: &Metric, chart: &LoadChart) -> Markup {
+fn figure(metric: &Metric, chart: &LoadChart) -> Html {
     let (peak, count) = (chart.peak(), chart.columns.len());
     let top = metric.series.first().and_then(|(_, series)| series(&peak)).unwrap_or(0.0).max(metric.top_min);
     let describe = |sample: Option<&LoadSample>| sample.and_then(metric.describe).unwrap_or(PLACEHOLDER.to_owned());

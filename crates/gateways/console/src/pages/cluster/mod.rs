@@ -6,7 +6,7 @@ pub mod load;
 use counterfoil_client::backups::describe_test_restore;
 use counterfoil_client::health::{DISK_FREE_MIN, Observation, SILENCE_MAX_MS, schedule_finding};
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::api::client::ApiClient;
 use crate::api::survey::{Survey, merge_terms};
@@ -85,7 +85,7 @@ fn worries(view: &ClusterView<'_>) -> Vec<String> {
     view.observation().findings().into_iter().map(|finding| sentence(finding.message)).collect()
 }
 
-fn attention(worries: &[String]) -> Markup {
+fn attention(worries: &[String]) -> Html {
     html! {
         @if worries.is_empty() {
             p.good { "No issues detected." }
@@ -109,7 +109,7 @@ fn commit(status: &pb::GetStatusResponse) -> Option<&str> {
     Some(status.commit.as_str()).filter(|commit| !commit.is_empty())
 }
 
-fn members(view: &ClusterView<'_>) -> Markup {
+fn members(view: &ClusterView<'_>) -> Html {
     let (status, observation) = (view.status, view.observation());
     html! {
         h2 { "Members" }
@@ -151,7 +151,7 @@ fn members(view: &ClusterView<'_>) -> Markup {
 }
 
 /// Renders the time since the last contact with a member.
-fn last_contact(member: &pb::Member) -> Markup {
+fn last_contact(member: &pb::Member) -> Html {
     html! {
         @match member.silence_ms {
             Some(silence) if silence <= SILENCE_MAX_MS => "now",
@@ -161,7 +161,7 @@ fn last_contact(member: &pb::Member) -> Markup {
     }
 }
 
-fn part(status: &pb::GetStatusResponse, member: &pb::Member) -> Markup {
+fn part(status: &pb::GetStatusResponse, member: &pb::Member) -> Html {
     html! {
             @if member.node_id == status.leader_id {
                 strong { "Leader" }
@@ -217,7 +217,7 @@ fn happenings(view: &ClusterView<'_>) -> Vec<ClusterEvent> {
     list
 }
 
-fn event_list(list: &[ClusterEvent]) -> Markup {
+fn event_list(list: &[ClusterEvent]) -> Html {
     html! {
         h2 { "Recent events" }
         @if list.is_empty() {
@@ -238,7 +238,7 @@ fn event_list(list: &[ClusterEvent]) -> Markup {
     }
 }
 
-fn node(status: &pb::GetStatusResponse) -> Markup {
+fn node(status: &pb::GetStatusResponse) -> Html {
     let figures = status.figures.unwrap_or_default();
     let average = figures.log_sync_total_us.checked_div(figures.log_syncs).unwrap_or(0);
     let leaderless = match figures.leaderless_count {

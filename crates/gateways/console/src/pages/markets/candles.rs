@@ -1,7 +1,7 @@
 //! The charts of candles and of single trades, with round price ticks and the last price.
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::api::instrument::Instrument;
 use crate::format::{DAY_MS, NANOS_PER_MS, format_with};
@@ -63,7 +63,7 @@ impl PriceAxis {
         PRICES.1 - share(price.saturating_sub(self.low), self.high - self.low, PRICES.1 - PRICES.0)
     }
 
-    fn grid(&self, instrument: &Instrument, last_price: u64) -> Markup {
+    fn grid(&self, instrument: &Instrument, last_price: u64) -> Html {
         html! {
             @for price in self.ticks() {
                 @let y = per_cent(self.y(price));
@@ -75,7 +75,7 @@ impl PriceAxis {
         }
     }
 
-    fn last(&self, instrument: &Instrument, last_price: u64) -> Markup {
+    fn last(&self, instrument: &Instrument, last_price: u64) -> Html {
         let y = per_cent(self.y(last_price));
         html! {
             line.last x1="0" x2="100%" y1=(y) y2=(y) {}
@@ -134,7 +134,7 @@ fn describe(candle: &pb::Candle, instrument: &Instrument) -> String {
 }
 
 /// Renders candles of `seconds` each, given oldest first. Hovering over a candle shows its values.
-pub fn chart(candles: &[pb::Candle], instrument: &Instrument, seconds: u32, last_price: u64) -> Markup {
+pub fn chart(candles: &[pb::Candle], instrument: &Instrument, seconds: u32, last_price: u64) -> Html {
     let interval_ms = u64::from(seconds.max(1)) * 1_000;
     let times = TimeAxis::covering(candles, interval_ms);
     let candles = &candles[candles.partition_point(|candle| start_ms(candle) < times.from_ms)..];
@@ -177,7 +177,7 @@ pub fn chart(candles: &[pb::Candle], instrument: &Instrument, seconds: u32, last
 }
 
 /// Renders trades, given oldest first, at equal distances. The list must not be empty.
-pub fn trade_chart(trades: &[&pb::Trade], instrument: &Instrument) -> Markup {
+pub fn trade_chart(trades: &[&pb::Trade], instrument: &Instrument) -> Html {
     let (first, last) = (trades[0], trades[trades.len() - 1]);
     let all = || trades.iter().map(|trade| trade.price);
     let prices = PriceAxis::covering(all().fold(last.price, u64::min), all().fold(last.price, u64::max));

@@ -4,7 +4,7 @@ mod candles;
 
 use counterfoil_client::PagedRequest as _;
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::api::client::{ApiClient, optional};
 use crate::api::instrument::Instrument;
@@ -95,7 +95,7 @@ pub async fn list(client: &ApiClient, query: &Query, viewer: &Viewer) -> Result<
     Ok(Page::new(Section::Markets, "Markets").part("markets", table))
 }
 
-fn row(instrument: &Instrument, ticker: Option<&pb::MarketStatistics>, query: &Query) -> Markup {
+fn row(instrument: &Instrument, ticker: Option<&pb::MarketStatistics>, query: &Query) -> Html {
     let volume = |quantity| {
         if ticker.is_some() {
             html! { (instrument.quantity(quantity)) }
@@ -176,7 +176,7 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, market_id:
     Ok(page)
 }
 
-fn ladder(instrument: &Instrument, book: &pb::GetBookResponse) -> Markup {
+fn ladder(instrument: &Instrument, book: &pb::GetBookResponse) -> Html {
     let [bids, asks] = [&book.bids, &book.asks].map(|side| &side[..side.len().min(LEVELS_SHOWN)]);
     let most = bids.iter().chain(asks).map(|level| level.quantity).max().unwrap_or(1);
     let best = book.asks.first().zip(book.bids.first());
@@ -228,7 +228,7 @@ fn ladder(instrument: &Instrument, book: &pb::GetBookResponse) -> Markup {
     }
 }
 
-fn tape(instrument: &Instrument, trades: &[pb::Trade]) -> Markup {
+fn tape(instrument: &Instrument, trades: &[pb::Trade]) -> Html {
     html! {
         h2 { "Recent trades" }
         @if trades.is_empty() {

@@ -15,7 +15,7 @@ use counterfoil_proto::v1 as pb;
 use http_body_util::{BodyExt as _, LengthLimitError, Limited};
 use hyper::body::Incoming;
 use hyper::{Response, StatusCode};
-use maud::{Markup, html};
+use maud::{Html, html};
 use pb::right::Over;
 use tokio::runtime::Handle;
 use tokio::sync::OwnedSemaphorePermit;
@@ -177,7 +177,7 @@ fn digest(upload: &Upload, entries: &[Entry<'_>]) -> String {
     format!("{:032x}", derived_id(&parts).0)
 }
 
-fn summary(counts: &Counts) -> Markup {
+fn summary(counts: &Counts) -> Html {
     let rows = [
         ("Assets created", counts.assets),
         ("Items defined", counts.items),
@@ -195,7 +195,7 @@ fn summary(counts: &Counts) -> Markup {
     }
 }
 
-fn preview(counts: &Counts, mut entries: Vec<Entry<'_>>) -> Markup {
+fn preview(counts: &Counts, mut entries: Vec<Entry<'_>>) -> Html {
     // List the changed entries first, so that truncating the list drops the unchanged ones.
     entries.sort_by_key(|entry| entry.change == Action::Keep);
     html! {

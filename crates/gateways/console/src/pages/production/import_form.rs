@@ -8,7 +8,7 @@ use counterfoil_client::format::bytes;
 use counterfoil_import::{
     ImportError, InputFile, Options, READ_SETTINGS, UnknownLocations, UnknownParts, UnlistedLots,
 };
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::http::multipart;
 use crate::http::query::Query;
@@ -150,7 +150,7 @@ impl Upload {
 
     /// Renders the form with the submitted values and file. Options that have a value, or that the message `error`
     /// mentions, come first. If `confirmation` is set, the form also has the button that applies the import.
-    pub fn form(&self, error: &str, confirmation: Option<&str>) -> Markup {
+    pub fn form(&self, error: &str, confirmation: Option<&str>) -> Html {
         let is_option = |letter: char| letter.is_ascii_lowercase() || letter == '-';
         let named: Vec<&str> =
             error.split(|letter| !is_option(letter)).filter_map(|it| it.strip_prefix("--")).collect();
@@ -197,7 +197,7 @@ impl Upload {
         }
     }
 
-    fn input(&self, (name, description, choices): Setting) -> Markup {
+    fn input(&self, (name, description, choices): Setting) -> Html {
         let value = self.fields.get(name);
         html! {
             label {

@@ -6,7 +6,7 @@ use counterfoil_client::amounts::format_fine;
 use counterfoil_client::format::grouped;
 use counterfoil_client::prices;
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use tonic::Status;
 
 use crate::api::assets::Assets;
@@ -110,7 +110,7 @@ fn branch(
     assets: &Assets,
     above: &mut Vec<u32>,
     shown: &mut usize,
-) -> Markup {
+) -> Html {
     let Some(bom) = boms.get(&product).filter(|_| !above.contains(&product)) else { return html! {} };
     above.push(product);
     let lines = &bom.lines[..bom.lines.len().min(LINES_MAX - *shown)];
@@ -148,7 +148,7 @@ fn branch(
     markup
 }
 
-fn summary(item: &pb::Item, kind: &str, assets: &Assets) -> Markup {
+fn summary(item: &pb::Item, kind: &str, assets: &Assets) -> Html {
     let (id, details) = (item.asset_id, item.details.clone().unwrap_or_default());
     let currency = assets.get(item.currency_asset_id);
     let unit = details.units.unwrap_or_default().stock_unit;
@@ -187,7 +187,7 @@ fn summary(item: &pb::Item, kind: &str, assets: &Assets) -> Markup {
     }
 }
 
-fn suppliers(item: &pb::Item, assets: &Assets) -> Markup {
+fn suppliers(item: &pb::Item, assets: &Assets) -> Html {
     let Some(details) = item.details.as_ref().filter(|it| !it.suppliers.is_empty()) else { return html! {} };
     let (asset, currency) = (assets.get(item.asset_id), assets.get(item.currency_asset_id));
     let units = details.units.clone().unwrap_or_default();
@@ -219,7 +219,7 @@ fn suppliers(item: &pb::Item, assets: &Assets) -> Markup {
     }
 }
 
-fn used(uses: &[pb::WhereUsed], assets: &Assets) -> Markup {
+fn used(uses: &[pb::WhereUsed], assets: &Assets) -> Html {
     html! {
         h2 { "Where used" }
         @if uses.is_empty() {
@@ -257,7 +257,7 @@ async fn lots(
     Ok(lots)
 }
 
-fn stocked(stock: &[(String, pb::LocationStock)], lots: &[pb::Lot], id: u32, assets: &Assets) -> Markup {
+fn stocked(stock: &[(String, pb::LocationStock)], lots: &[pb::Lot], id: u32, assets: &Assets) -> Html {
     html! {
         h2 { "Stock" }
         @if stock.is_empty() {

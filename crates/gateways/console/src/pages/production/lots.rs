@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::api::assets::Assets;
 use crate::api::client::ApiClient;
@@ -51,7 +51,7 @@ pub async fn lot(client: &ApiClient, asset_id: u32, lot: &str) -> Result<Page, P
 }
 
 /// Renders a lot's expiry date and quarantine status, highlighted if the lot is blocked.
-pub(super) fn state(expires_day: Option<i32>, expired: bool, quarantined: bool) -> Markup {
+pub(super) fn state(expires_day: Option<i32>, expired: bool, quarantined: bool) -> Html {
     html! {
         span.bad[expired || quarantined] {
             @if let Some(last) = expires_day {
@@ -64,7 +64,7 @@ pub(super) fn state(expires_day: Option<i32>, expired: bool, quarantined: bool) 
     }
 }
 
-fn status(recall: &pb::GetRecallResponse) -> Markup {
+fn status(recall: &pb::GetRecallResponse) -> Html {
     let terms = recall.lots.first().and_then(|lot| lot.terms.as_ref());
     html! {
         @if let Some(terms) = terms.filter(|terms| terms.expires_day.is_some() || terms.quarantined) {
@@ -77,7 +77,7 @@ fn status(recall: &pb::GetRecallResponse) -> Markup {
 }
 
 /// Renders the open work orders and the untracked goods that contain the lot.
-fn affected(recall: &pb::GetRecallResponse, assets: &Assets) -> Markup {
+fn affected(recall: &pb::GetRecallResponse, assets: &Assets) -> Html {
     html! {
         @if !recall.issued_lots.is_empty() {
             h2 { "Issued to open work orders" }
@@ -119,19 +119,19 @@ fn affected(recall: &pb::GetRecallResponse, assets: &Assets) -> Markup {
     }
 }
 
-fn order_link(id: u64) -> Markup {
+fn order_link(id: u64) -> Html {
     html! { a href=(format!("/work-orders/{id}")) { (id) } }
 }
 
 /// Renders the link between two lots: a work order, or a disassembly if the id is 0.
-fn source(work_order_id: u64) -> Markup {
+fn source(work_order_id: u64) -> Html {
     html! {
         @if work_order_id == 0 { "disassembly" } @else { "work order " (order_link(work_order_id)) }
     }
 }
 
 /// Renders the other lots of a trace, with the status of those that `recalled` lists.
-fn traced(title: &str, trace: &pb::TraceLotResponse, recalled: &[pb::RecalledLot], assets: &Assets) -> Markup {
+fn traced(title: &str, trace: &pb::TraceLotResponse, recalled: &[pb::RecalledLot], assets: &Assets) -> Html {
     let terms = recalled.iter().filter_map(|lot| lot.terms.as_ref());
     let terms: BTreeMap<_, _> = terms.map(|terms| ((terms.asset_id, terms.lot.as_str()), terms)).collect();
     let others: Vec<_> = trace.lots.iter().filter(|lot| lot.depth > 0).collect();
@@ -167,7 +167,7 @@ fn traced(title: &str, trace: &pb::TraceLotResponse, recalled: &[pb::RecalledLot
     }
 }
 
-fn moves(lot: &pb::TracedLot, assets: &Assets) -> Markup {
+fn moves(lot: &pb::TracedLot, assets: &Assets) -> Html {
     use pb::traced_move::Cause;
     let by = |cause: Option<&Cause>| match cause {
         Some(Cause::StockMove(kind)) => html! {

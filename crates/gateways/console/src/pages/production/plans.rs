@@ -1,7 +1,7 @@
 //! The production plan page: demand, and a timeline of the plan's orders.
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use tonic::Status;
 
 use super::work_orders;
@@ -77,7 +77,7 @@ async fn work_orders_of(
     Ok((orders, is_complete))
 }
 
-fn axis(orders: &[pb::WorkOrder], is_complete: bool, purchases: &[pb::Purchase], assets: &Assets) -> Markup {
+fn axis(orders: &[pb::WorkOrder], is_complete: bool, purchases: &[pb::Purchase], assets: &Assets) -> Html {
     let part =
         |of: u64, whole: u64| u64::try_from(u128::from(of) * 10_000 / u128::from(whole.max(1))).unwrap_or(10_000);
     let made = orders.iter().filter(|order| order.state != pb::WorkOrderState::Cancelled as i32).map(|order| Span {
@@ -143,7 +143,7 @@ fn axis(orders: &[pb::WorkOrder], is_complete: bool, purchases: &[pb::Purchase],
     }
 }
 
-fn demand(lines: &[pb::DemandLine], assets: &Assets) -> Markup {
+fn demand(lines: &[pb::DemandLine], assets: &Assets) -> Html {
     html! {
         h2 { "Demand" }
         @if lines.is_empty() {

@@ -5,7 +5,7 @@ mod value;
 use std::collections::BTreeMap;
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use self::value::PlantValue;
 use super::work_orders;
@@ -94,7 +94,7 @@ pub async fn plant(client: &ApiClient, viewer: &Viewer, plant_id: u32) -> Result
     })
 }
 
-fn more(shown: usize, truncated: bool) -> Markup {
+fn more(shown: usize, truncated: bool) -> Html {
     html! {
         @if truncated || shown > ROWS_SHOWN {
             p.quiet { "Showing the first " (ROWS_SHOWN) " rows." }
@@ -103,7 +103,7 @@ fn more(shown: usize, truncated: bool) -> Markup {
 }
 
 /// Renders the work orders that are waiting for parts, with their shortages, earliest due date first.
-fn waiting(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup {
+fn waiting(state: &pb::GetProductionStateResponse, assets: &Assets) -> Html {
     let mut short_parts: BTreeMap<u64, Vec<&pb::MaterialShortage>> = BTreeMap::new();
     state.shortages.iter().for_each(|shortage| short_parts.entry(shortage.work_order_id).or_default().push(shortage));
     let orders = state.work_orders.iter().filter_map(|detail| detail.work_order.as_ref());
@@ -154,7 +154,7 @@ fn waiting(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup {
 }
 
 /// Renders the shortages by part, with each part's next expected receipt.
-fn shortage_table(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup {
+fn shortage_table(state: &pb::GetProductionStateResponse, assets: &Assets) -> Html {
     let mut parts: BTreeMap<u32, (u64, Vec<u64>)> = BTreeMap::new();
     for shortage in &state.shortages {
         let (short, orders) = parts.entry(shortage.component_id).or_default();
@@ -198,7 +198,7 @@ fn shortage_table(state: &pb::GetProductionStateResponse, assets: &Assets) -> Ma
 }
 
 /// Renders the purchase or work order with the earliest due date that supplies a part.
-fn next_receipt(state: &pb::GetProductionStateResponse, assets: &Assets, id: u32) -> Markup {
+fn next_receipt(state: &pb::GetProductionStateResponse, assets: &Assets, id: u32) -> Html {
     let bought = state.purchases.iter().filter(|purchase| purchase.item_id == id);
     let bought = bought.map(|it| (it.due_day, it.quantity.saturating_sub(it.received), None));
     let made = state.work_orders.iter().filter_map(|detail| detail.work_order.as_ref());
@@ -221,7 +221,7 @@ fn next_receipt(state: &pb::GetProductionStateResponse, assets: &Assets, id: u32
     }
 }
 
-fn counts(state: &pb::GetProductionStateResponse) -> Markup {
+fn counts(state: &pb::GetProductionStateResponse) -> Html {
     let counts = [
         ("Planned", state.planned_count),
         ("Released", state.released_count),
@@ -241,7 +241,7 @@ fn counts(state: &pb::GetProductionStateResponse) -> Markup {
     }
 }
 
-fn plans(state: &pb::GetProductionStateResponse) -> Markup {
+fn plans(state: &pb::GetProductionStateResponse) -> Html {
     html! {
         h2 { "Plans" }
         @if state.plans.is_empty() {
@@ -271,7 +271,7 @@ fn plans(state: &pb::GetProductionStateResponse) -> Markup {
     }
 }
 
-fn purchases(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup {
+fn purchases(state: &pb::GetProductionStateResponse, assets: &Assets) -> Html {
     html! {
         h2 { "Open purchases" }
         @if state.purchases.is_empty() {
@@ -306,7 +306,7 @@ fn purchases(state: &pb::GetProductionStateResponse, assets: &Assets) -> Markup 
     }
 }
 
-fn stock_table(state: &pb::GetProductionStateResponse, value: Option<&PlantValue>, assets: &Assets) -> Markup {
+fn stock_table(state: &pb::GetProductionStateResponse, value: Option<&PlantValue>, assets: &Assets) -> Html {
     let value_heading = if value.is_some() { "Value: | " } else { "" };
     html! {
         h2 { "Stock" }

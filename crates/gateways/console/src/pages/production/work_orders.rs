@@ -1,7 +1,7 @@
 //! The work order page: materials, shortages and progress.
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use tonic::Code;
 
 use crate::api::assets::Assets;
@@ -13,7 +13,7 @@ use crate::view::production::{due, item_link};
 use crate::view::table::head;
 
 /// Renders a table of work orders.
-pub fn list<'a>(orders: impl Iterator<Item = &'a pb::WorkOrder>, assets: &Assets) -> Markup {
+pub fn list<'a>(orders: impl Iterator<Item = &'a pb::WorkOrder>, assets: &Assets) -> Html {
     let mut orders = orders.peekable();
     html! {
         @if orders.peek().is_none() {
@@ -54,7 +54,7 @@ pub fn has_ended(order: &pb::WorkOrder) -> bool {
 }
 
 /// Renders a work order's state, and whether it is on hold.
-pub fn state(order: &pb::WorkOrder) -> Markup {
+pub fn state(order: &pb::WorkOrder) -> Html {
     html! {
         (describe!(pb::WorkOrderState, "WORK_ORDER_STATE", order.state))
         @if order.held {
@@ -89,7 +89,7 @@ pub async fn work_order(client: &ApiClient, work_order_id: u64) -> Result<Page, 
         .part("operations", operations(&detail.operations, &order, &assets)))
 }
 
-fn summary(order: &pb::WorkOrder, actual: Option<&pb::WorkOrderValue>, assets: &Assets, currency: u32) -> Markup {
+fn summary(order: &pb::WorkOrder, actual: Option<&pb::WorkOrderValue>, assets: &Assets, currency: u32) -> Html {
     let product = order.product_id;
     html! {
         p.headline {
@@ -141,7 +141,7 @@ fn summary(order: &pb::WorkOrder, actual: Option<&pb::WorkOrderValue>, assets: &
     }
 }
 
-fn materials(lines: &[pb::Requirement], order: &pb::WorkOrder, assets: &Assets) -> Markup {
+fn materials(lines: &[pb::Requirement], order: &pb::WorkOrder, assets: &Assets) -> Html {
     html! {
         h2 { "Materials" }
         @if lines.is_empty() {
@@ -174,7 +174,7 @@ fn materials(lines: &[pb::Requirement], order: &pb::WorkOrder, assets: &Assets) 
     }
 }
 
-fn operations(operations: &[pb::OperationProgress], order: &pb::WorkOrder, assets: &Assets) -> Markup {
+fn operations(operations: &[pb::OperationProgress], order: &pb::WorkOrder, assets: &Assets) -> Html {
     html! {
         @if !operations.is_empty() {
             h2 { "Operations" }

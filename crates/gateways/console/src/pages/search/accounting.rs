@@ -2,7 +2,7 @@
 
 use counterfoil_client::accounting::transaction_state;
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use tonic::Status;
 
 use super::look_up::look_up;
@@ -83,7 +83,7 @@ async fn accounts(
     field: &str,
     key: &str,
     value: &str,
-) -> Result<Option<Markup>, Status> {
+) -> Result<Option<Html>, Status> {
     let request = pb::ListNamedAccountsRequest {
         metadata_key: key.to_owned(),
         metadata_value: value.to_owned(),
@@ -109,7 +109,7 @@ async fn transactions(
     query: &Query,
     field: &str,
     filter: pb::ListTransactionsRequest,
-) -> Result<Option<Markup>, Status> {
+) -> Result<Option<Html>, Status> {
     let matched = if filter.reference.is_empty() { "metadata" } else { "reference" };
     let page = query.page(field, RESULTS_SHOWN).map(|page| pb::Page { descending: true, ..page });
     let request = pb::ListTransactionsRequest { page, consistency: client.read_consistency(), ..filter };
@@ -126,7 +126,7 @@ async fn transactions(
 }
 
 /// Renders a transaction on one line.
-pub fn summary(transaction: &pb::TransactionDetails) -> Markup {
+pub fn summary(transaction: &pb::TransactionDetails) -> Html {
     html! {
         (transaction_link(&transaction.transaction_id, &transaction.key))
         " " span.tag { (transaction_state(transaction.state)) }

@@ -6,7 +6,7 @@ mod names;
 
 use bytes::Bytes;
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use tonic::{Code, Status};
 
 pub use self::accounting::summary;
@@ -88,7 +88,7 @@ async fn readable_account(client: &ApiClient, viewer: &Viewer, text: &str) -> Re
     }
 }
 
-async fn find_by_number(client: &ApiClient, viewer: &Viewer, id: u64, found: &mut Vec<Markup>) -> Result<(), Status> {
+async fn find_by_number(client: &ApiClient, viewer: &Viewer, id: u64, found: &mut Vec<Html>) -> Result<(), Status> {
     let consistency = client.read_consistency();
     if readable_account(client, viewer, &id.to_string()).await?.is_some()
         && client.call_optional(pb::GetAccountRequest { account_id: id, consistency }).await?.is_some()
@@ -122,7 +122,7 @@ async fn find_command(
     viewer: &Viewer,
     id: Bytes,
     account: Option<u64>,
-) -> Result<Vec<Markup>, Status> {
+) -> Result<Vec<Html>, Status> {
     use pb::CommandScope as Scope;
     let consistency = client.read_consistency();
     let mut found = Vec::new();

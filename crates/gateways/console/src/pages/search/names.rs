@@ -4,7 +4,7 @@ use std::collections::{BTreeSet, HashSet};
 
 use counterfoil_client::names::similar;
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use pb::list_lots_request::Of;
 use tonic::Status;
 
@@ -25,9 +25,9 @@ const STOCK_REQUESTS_MAX: usize = 200;
 #[derive(Debug, Default)]
 pub struct Results {
     /// The objects whose id or name is the search term.
-    pub exact: Vec<Markup>,
+    pub exact: Vec<Html>,
     /// The objects with a similar name.
-    pub similar: Vec<Markup>,
+    pub similar: Vec<Html>,
 }
 
 /// An object that has a name.
@@ -49,7 +49,7 @@ fn select<Id: Ord>(term: &str, candidates: impl IntoIterator<Item = Candidate<Id
 }
 
 impl Results {
-    fn push(&mut self, is_exact: bool, result: Markup) {
+    fn push(&mut self, is_exact: bool, result: Html) {
         if is_exact { self.exact.push(result) } else { self.similar.push(result) }
     }
 

@@ -2,7 +2,7 @@
 
 use counterfoil_client::accounting::on_normal_side;
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use tonic::Status;
 
 use super::screen::Screen;
@@ -21,7 +21,7 @@ const FILLS_FIELD: &str = "fills";
 
 impl Screen<'_> {
     /// Renders the account selector, the position and the balances of the market's two assets.
-    pub(super) async fn position(&self) -> Result<Markup, Status> {
+    pub(super) async fn position(&self) -> Result<Html, Status> {
         let mut details = html! {};
         if let Some((account, response)) = self.account().zip(self.account.as_ref()) {
             let request = pb::ListPositionsRequest {
@@ -67,7 +67,7 @@ impl Screen<'_> {
         })
     }
 
-    pub(super) async fn open_orders(&self, account: &pb::Account) -> Result<Markup, Status> {
+    pub(super) async fn open_orders(&self, account: &pb::Account) -> Result<Html, Status> {
         let (instrument, account_id) = (self.instrument, account.account_id);
         let request = pb::ListOrdersRequest {
             account_id,
@@ -112,7 +112,7 @@ impl Screen<'_> {
         })
     }
 
-    pub(super) async fn fills(&self, account: &pb::Account) -> Result<Markup, Status> {
+    pub(super) async fn fills(&self, account: &pb::Account) -> Result<Html, Status> {
         let market_id = self.instrument.market.market_id;
         let token = self.query.get(FILLS_FIELD);
         let request = pb::ListFillsRequest {
@@ -146,12 +146,12 @@ impl Screen<'_> {
     }
 }
 
-fn order_link(id: u64) -> Markup {
+fn order_link(id: u64) -> Html {
     html! { a href=(format!("/orders/{id}")) { (id) } }
 }
 
 /// Renders an order's limit or worst price, and its stop.
-fn prices(order: &pb::Order, instrument: &Instrument) -> Markup {
+fn prices(order: &pb::Order, instrument: &Instrument) -> Html {
     use pb::order::Pricing;
     html! {
         @match order.pricing {
@@ -168,7 +168,7 @@ fn prices(order: &pb::Order, instrument: &Instrument) -> Markup {
 }
 
 /// Renders a one-line summary of an order's current state.
-pub fn outcome(order: &pb::Order, instrument: &Instrument) -> Markup {
+pub fn outcome(order: &pb::Order, instrument: &Instrument) -> Html {
     let is_resting = order.status() == pb::OrderStatus::New && !order.waiting;
     html! {
         p role="status" {
@@ -187,7 +187,7 @@ pub fn outcome(order: &pb::Order, instrument: &Instrument) -> Markup {
     }
 }
 
-fn fill_row(fill: &pb::Fill, instrument: &Instrument) -> Markup {
+fn fill_row(fill: &pb::Fill, instrument: &Instrument) -> Html {
     html! {
         tr.cancelled[fill.cancelled] {
             td { time title=(time(fill.time)) { (time_short(fill.time / NANOS_PER_MS, today())) } }
@@ -207,7 +207,7 @@ fn fill_row(fill: &pb::Fill, instrument: &Instrument) -> Markup {
     }
 }
 
-fn position(position: pb::MarketPosition, instrument: &Instrument) -> Markup {
+fn position(position: pb::MarketPosition, instrument: &Instrument) -> Html {
     let profit = |amount: i64| {
         html! { span.up[amount > 0].down[amount < 0] { @if amount > 0 { "+" } (instrument.money(amount)) } }
     };
@@ -227,7 +227,7 @@ fn position(position: pb::MarketPosition, instrument: &Instrument) -> Markup {
     }
 }
 
-fn balances(balances: &[pb::Balance], account: &pb::Account, instrument: &Instrument) -> Markup {
+fn balances(balances: &[pb::Balance], account: &pb::Account, instrument: &Instrument) -> Html {
     html! {
         div.table {
             table.compact {

@@ -7,7 +7,7 @@ mod screen;
 mod ticket;
 
 use counterfoil_proto::v1 as pb;
-use maud::Markup;
+use maud::Html;
 use pb::right::Over;
 use tonic::{Code, Status};
 
@@ -58,7 +58,7 @@ pub async fn parts(
 ///
 /// # Errors
 /// Returns the API's error if the call fails.
-pub async fn outcome(client: &ApiClient, query: &Query, instrument: &Instrument) -> Result<Markup, Status> {
+pub async fn outcome(client: &ApiClient, query: &Query, instrument: &Instrument) -> Result<Html, Status> {
     let order = order_in(client, query.number("order"), instrument).await?;
     Ok(order.map(|order| activity::outcome(&order, instrument)).unwrap_or_default())
 }

@@ -1,7 +1,7 @@
 //! The data that the parts of the trading screen share.
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use tonic::Status;
 
 use crate::api::client::ApiClient;
@@ -34,7 +34,7 @@ impl Screen<'_> {
     }
 
     /// Renders the hidden field that keeps the chart's interval when a form is submitted.
-    pub fn interval_input(&self) -> Markup {
+    pub fn interval_input(&self) -> Html {
         html! { input type="hidden" name="interval" value=(self.query.get("interval")); }
     }
 }

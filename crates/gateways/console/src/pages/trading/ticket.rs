@@ -4,7 +4,7 @@
 //! A live update therefore never replaces a form that the user is filling in; see `update` in `console.js`.
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 use tonic::Status;
 
 use super::screen::{Screen, order_in};
@@ -16,7 +16,7 @@ use crate::view::orders::{screen_url, side, status};
 impl Screen<'_> {
     /// Renders the amendment form if the URL selects an order, and otherwise the order form. Returns `None` if the user
     /// may not use the form, or if the market is delisted.
-    pub(super) async fn ticket(&self) -> Result<Option<Markup>, Status> {
+    pub(super) async fn ticket(&self) -> Result<Option<Html>, Status> {
         let market = &self.instrument.market;
         let is_own = |order: &pb::Order| {
             self.account()
@@ -42,7 +42,7 @@ impl Screen<'_> {
     }
 
     /// Renders the order form. The URL supplies the values when the user returns from the confirmation page.
-    fn order_form(&self) -> Markup {
+    fn order_form(&self) -> Html {
         let (query, Self { instrument, .. }) = (self.query, self);
         let sells = query.get("side") == "sell";
         let last = Some(instrument.market.last_price).filter(|price| *price != 0);
@@ -82,7 +82,7 @@ impl Screen<'_> {
         }
     }
 
-    fn amend_form(&self, order: &pb::Order) -> Markup {
+    fn amend_form(&self, order: &pb::Order) -> Html {
         let instrument = self.instrument;
         let has_fixed_stop = order.stop_price != 0 && order.trail == 0 && order.trail_rate == 0;
         // `waiting` is false for a one-cancels-the-other order, because it rests in the book. Its stop leg prices show

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use counterfoil_proto::v1 as pb;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::api::assets::Assets;
 use crate::api::client::ApiClient;
@@ -60,7 +60,7 @@ impl PlantValue {
     }
 
     /// Renders the totals in each currency.
-    pub fn totals(&self, assets: &Assets) -> Markup {
+    pub fn totals(&self, assets: &Assets) -> Html {
         let mut sums = BTreeMap::<u32, (i128, i128)>::new();
         for value in self.items.values().filter(|value| value.currency_asset_id != 0) {
             let (stock, in_progress) = sums.entry(value.currency_asset_id).or_default();
