@@ -90,8 +90,7 @@ one_way! {
     StopAmended { order_id: order, account_id: account, market_id: market, stop_price: price };
     MassCancelled { account_id: account, market_id: market, side, count };
     CancelAllSet { account_id: account, cancel_all_at: at };
-    SessionTimerSet { account_id: account, session_id: session, cancel_at: at, lease_id: lease }
-    outgoing { #[cfg(feature = "api-5")] held: it.held };
+    SessionTimerSet { account_id: account, session_id: session, cancel_at: at, lease_id: lease, held };
 }
 
 /// Builds a message that has the fields of an order's terms, given its other fields and its terms of level 5.
