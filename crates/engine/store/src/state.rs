@@ -555,6 +555,17 @@ mod tests {
     }
 
     #[test]
+    fn an_interrupted_quarantine_is_not_reported_as_corruption() {
+        let dir = tempfile::tempdir().expect("temp dir");
+        written(dir.path());
+        wait_for_databases(dir.path());
+        std::fs::rename(database_path(dir.path(), 1), dir.path().join("damaged-1")).expect("moved");
+        assert!(matches!(reopen(dir.path()), Err(StoreError::Missing { .. })));
+        remove_unfinished(&Disk::real(), dir.path()).expect("completed");
+        assert!(reopen(dir.path()).expect("readable").is_none() && dir.path().join("damaged-1").exists());
+    }
+
+    #[test]
     fn opens_that_return_an_error_do_not_mark_a_database_corrupt() {
         let dir = tempfile::tempdir().expect("temp dir");
         written(dir.path());

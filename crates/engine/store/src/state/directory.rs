@@ -28,7 +28,7 @@ pub fn quarantine(disk: &Disk, directory: &Path) -> Result<Option<PathBuf>, Stor
     };
     let mut moved = None;
     for number in numbers {
-        let (from, to) = (database_path(directory, number), directory.join(format!("damaged-{number}")));
+        let (from, to) = (database_path(directory, number), quarantine_path(directory, number));
         // The database may have been moved already, before a crash.
         if disk.exists(&from)? {
             if disk.exists(&to)? {
@@ -92,12 +92,22 @@ pub(super) fn next_number(disk: &Disk, directory: &Path) -> Result<u64, StoreErr
     Ok(numbers.max().unwrap_or(0) + 1)
 }
 
-/// Removes the incomplete databases that earlier runs left behind.
+fn quarantine_path(directory: &Path, number: u64) -> PathBuf {
+    directory.join(format!("damaged-{number}"))
+}
+
+/// Removes the incomplete databases that earlier runs left behind, and completes a quarantine that a crash interrupted.
 pub fn remove_unfinished(disk: &Disk, directory: &Path) -> Result<(), StoreError> {
     if !disk.exists(directory)? {
         return Ok(());
     }
+    let is_moved = |number| -> Result<bool, StoreError> {
+        Ok(disk.exists(&quarantine_path(directory, number))? && !disk.exists(&database_path(directory, number))?)
+    };
     match current(disk, directory) {
+        Ok(Some(number)) if is_moved(number)? => {
+            quarantine(disk, directory).and_then(|_| remove_others(disk, directory, 0))
+        }
         Ok(number) => remove_others(disk, directory, number.unwrap_or(0)),
         // The `CURRENT` file is corrupt, so any database may be the current one. Delete nothing: opening the state
         // quarantines all databases.
