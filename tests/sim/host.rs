@@ -201,6 +201,10 @@ impl Host {
             Ok(node) => {
                 self.integrity.note_started();
                 self.incarnation().replica = Some(node.replica().clone());
+                // A build that was installed during the startup found no node to stop.
+                if self.level() != Some(self.level.load(Ordering::Relaxed)) {
+                    self.stop();
+                }
                 let ended = loop {
                     tokio::select! {
                         biased;
