@@ -238,41 +238,6 @@ async fn fills_add_up_to_what_was_paid_under_a_minimum_fee() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn positions_are_converted_to_a_chosen_currency_that_has_a_rate() {
-    const EUR: u32 = 77;
-    let cluster = TestCluster::exchange().await;
-    let node = cluster.only();
-    trade(node, 10, 1_000).await;
-    trade(node, 10, 2_000).await;
-    let euro = pb::CreateAsset { asset_id: EUR, code: "EUR".into(), scale: 2, kind: pb::AssetKind::Currency.into() };
-    node.accept(command(Body::CreateAsset(euro))).await;
-    let converted = async || {
-        let request = pb::ListPositionsRequest { account_id: BOB, currency_asset_id: EUR, ..Default::default() };
-        let position = trading(node).list_positions(request).await?.into_inner().positions[0];
-        Ok::<_, tonic::Status>(position.converted.map(|it| (it.currency_asset_id, it.cost, it.unrealised, it.fees)))
-    };
-    let failure = converted().await.expect_err("no rate");
-    assert!(failure.code() == Code::InvalidArgument && failure.message().contains("USD and EUR"), "{failure}");
-    let market = pb::CreateMarket {
-        market_id: 77,
-        symbol: "EUR/USD".into(),
-        base_asset_id: EUR,
-        quote_asset_id: USD,
-        tick: 1,
-        lot: 100,
-        fee_account_id: FEES,
-        quantity_max: 1_000_000,
-        notional_max: 1_000_000,
-        ..Default::default()
-    };
-    node.accept(command(Body::CreateMarket(market))).await;
-    let rate = pb::SetReferencePrice { market_id: 77, price: 125, ..Default::default() };
-    node.accept(command(Body::SetReferencePrice(rate))).await;
-    assert_eq!(converted().await.expect("a rate"), Some((EUR, 24_000, 8_000, 24)));
-    cluster.stop().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
 async fn reports_count_a_trade_on_its_trading_date() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();

@@ -66,6 +66,7 @@ def test_two_accounts_trade_and_reconcile(connect: Connect) -> None:
     assert ann.fetch_tickers([SYMBOL]) == {SYMBOL: ticker}
     assert sum(candle[5] for candle in ann.fetch_ohlcv(SYMBOL, "1h")) == 4
     assert {tuple(candle[1:5]) for candle in ann.fetch_ohlcv(SYMBOL, "1m", since=0)} == {(187.1,) * 4}
+    assert ann.fetch_order(bid["id"], SYMBOL, {"clientOrderId": "other"})["id"] == bid["id"]
     assert fields(ann.cancel_order("", SYMBOL, {"clientOrderId": "bid-1"}), "status filled") == ["canceled", 4]
     bob.cancel_all_orders(SYMBOL)
     assert fields(bob.fetch_order_book(SYMBOL), "bids asks") == [[], []]

@@ -720,7 +720,6 @@ class AsyncCalls:
         at_time: Time = 0,
         consistency: m.Consistency | None = None,
         by_asset: bool = False,
-        currency_asset_id: int | str = 0,
     ) -> Sequence[m.MarketPosition]:
         """Returns an account's position and its profit and loss in each market, now or at a past time."""
         return await self._ask(
@@ -731,7 +730,6 @@ class AsyncCalls:
             at_time=at_time,
             consistency=consistency,
             by_asset=by_asset,
-            currency_asset_id=currency_asset_id,
         )
 
     async def get_trade(self, *, trade_id: int = 0, consistency: m.Consistency | None = None) -> m.GetTradeResponse:
@@ -2416,7 +2414,6 @@ class Calls:
         at_time: Time = 0,
         consistency: m.Consistency | None = None,
         by_asset: bool = False,
-        currency_asset_id: int | str = 0,
     ) -> Sequence[m.MarketPosition]:
         """Returns an account's position and its profit and loss in each market, now or at a past time."""
         return self._ask(
@@ -2427,7 +2424,6 @@ class Calls:
             at_time=at_time,
             consistency=consistency,
             by_asset=by_asset,
-            currency_asset_id=currency_asset_id,
         )
 
     def get_trade(self, *, trade_id: int = 0, consistency: m.Consistency | None = None) -> m.GetTradeResponse:

@@ -605,6 +605,8 @@ class Rejection(OpenEnum):
     DEADLINE_PASSED = 199
     # The order's notional is below the market's minimum.
     NOTIONAL_BELOW_MIN = 200
+    # The partly filled order has another maximum fee than its account has now. Cancel it, and enter a new order.
+    MAXIMUM_FEE_CHANGED = 201
 
 
 class Source(OpenEnum):
@@ -6046,19 +6048,6 @@ class MarketPosition:
     # Whether the cancellation or correction of an older trade has left `cost` and `average_price` inexact, until the
     # balance next reaches zero. `realised` + `unrealised` is still exact.
     cost_is_estimate: bool = False
-    # The amounts in the currency that the request chose.
-    converted: ConvertedPosition | None = None
-
-
-@dataclass(frozen=True, kw_only=True)
-class ConvertedPosition:
-    """The amounts of a position, converted at the current marks."""
-
-    currency_asset_id: int = 0
-    cost: Exact = Exact()
-    realised: Exact = Exact()
-    unrealised: Exact = Exact()
-    fees: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -328,7 +328,8 @@ export type Rejection =
   | "REJECTION_DEMAND_REFILLED"
   | "REJECTION_QUOTING_BLOCKED"
   | "REJECTION_DEADLINE_PASSED"
-  | "REJECTION_NOTIONAL_BELOW_MIN";
+  | "REJECTION_NOTIONAL_BELOW_MIN"
+  | "REJECTION_MAXIMUM_FEE_CHANGED";
 
 /** How an item is procured. */
 export type Source =
@@ -7360,17 +7361,6 @@ export interface MarketPosition {
   /** Whether the cancellation or correction of an older trade has left `cost` and `average_price` inexact, until the balance
    * next reaches zero. `realised` + `unrealised` is still exact. */
   costIsEstimate: boolean;
-  /** The amounts in the currency that the request chose. */
-  converted?: ConvertedPosition;
-}
-
-/** The amounts of a position, converted at the current marks. */
-export interface ConvertedPosition {
-  currencyAssetId: number;
-  cost: bigint;
-  realised: bigint;
-  unrealised: bigint;
-  fees: bigint;
 }
 
 export interface ListPositionsRequestInput {
@@ -7383,9 +7373,6 @@ export interface ListPositionsRequestInput {
   /** Lists the balances of all assets that have a market, or of the base asset of `market_id`. Transfers then count, at
    * the mark. It cannot be combined with `at_time`. */
   byAsset?: boolean;
-  /** Also reports each position in this asset. The request fails if the markets give no rate for a position. It cannot be
-   * combined with `at_time`. */
-  currencyAssetId?: number | string;
 }
 
 export interface ListPositionsResponse {

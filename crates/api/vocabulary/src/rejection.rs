@@ -345,6 +345,8 @@ numbered! {
         DeadlinePassed = 199,
         /// The order's notional is below the market's minimum.
         NotionalBelowMin = 200,
+        /// The partly filled order has another maximum fee than its account has now. Cancel it, and enter a new order.
+        MaximumFeeChanged = 201,
     }
 }
 

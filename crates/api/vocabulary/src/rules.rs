@@ -177,7 +177,7 @@ pub enum Rule {
     CrossTradesConverted,
     /// A trade's effective date is its trading date. Previously it was the UTC day.
     TradesDated,
-    /// A partly filled order that a replace enlarges or reprices gets the current fees, if their maximum is the same.
+    /// A partly filled order that a replace enlarges or reprices gets the current fees, whose maximum must be the same.
     /// Previously it kept all its fees if either schedule had fees per unit or bounds.
     ReplaceKeepsOnlyFeeBounds,
 }

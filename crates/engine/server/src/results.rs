@@ -95,8 +95,9 @@ impl ResponseBuilder {
                     let refused = summary.rejection.map_or(CommandOutcome::Accepted, CommandOutcome::Rejected);
                     run.add(kind, if duplicate { CommandOutcome::Duplicate } else { refused });
                     usage.legs += summary.leg_amounts.len().saturating_sub(1);
-                    usage.effective +=
-                        usize::from(!duplicate && summary.rejection.is_none() && summary.cancelled_count != Some(0));
+                    let has_effect =
+                        summary.cancelled_count != Some(0) || summary.quotes.iter().any(|it| it.order.is_some());
+                    usage.effective += usize::from(!duplicate && summary.rejection.is_none() && has_effect);
                     if needs_redaction {
                         // The sender of a transfer must not learn the recipient's balance without permission.
                         summary.balances.retain(|balance| caller.reads(balance.account));

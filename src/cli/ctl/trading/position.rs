@@ -2,7 +2,7 @@
 
 use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context};
 use crate::cli::table::{Table, nonzero};
-use crate::client::{amounts, api, notation};
+use crate::client::{api, notation};
 use crate::core::rules::POSITIONS_SINCE;
 use crate::proto::api_level::Change;
 
@@ -24,22 +24,18 @@ pub enum Verb {
         /// zone is given
         #[arg(long, value_name = "TIME", value_parser = notation::time)]
         at: Option<u64>,
-        /// Show all amounts in this asset, converted at the current marks
-        #[arg(long, value_name = "ASSET", conflicts_with = "at")]
-        currency: Option<String>,
         #[command(flatten)]
         fresh: ConsistencyArgs,
     },
 }
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
-    let Verb::List { account, market, by_market, at, currency, fresh } = verb;
+    let Verb::List { account, market, by_market, at, fresh } = verb;
     let by_market = by_market || at.is_some() || !context.has(Change::PositionsByAsset);
     let request = api::ListPositionsRequest {
         account_id: context.account(&account).await?,
         market_id: context.market_id(market.as_deref()).await?,
         at_time: at.unwrap_or(0),
-        currency_asset_id: context.asset_id(currency.as_deref()).await?,
         consistency: fresh.consistency(),
         by_asset: !by_market && context.client.has_feature_level(POSITIONS_SINCE).await?,
     };
@@ -47,43 +43,19 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
 }
 
 async fn print_positions(context: &mut Context, response: &api::ListPositionsResponse) -> Result<(), CliError> {
-    let mut rows = Vec::new();
-    for (position, market) in context.with_markets(&response.positions, |position| position.market_id).await? {
-        let api::MarketPosition { cost, realised, unrealised, fees, converted, .. } = *position;
-        let own = api::ConvertedPosition { currency_asset_id: market.quote.asset_id, cost, realised, unrealised, fees };
-        let amounts = converted.unwrap_or(own);
-        let currency = context.names.asset_by_id(amounts.currency_asset_id).await?;
-        rows.push((Row { position: *position, amounts, currency }, market));
-    }
+    let rows = context.with_markets(&response.positions, |position| position.market_id).await?;
     let table = Table::of(&rows)
         .market()
-        .quantity("quantity", |row| row.position.quantity)
-        .price("average price", |row| (row.position.quantity != 0).then_some(row.position.average_price))
-        .price("mark price", |row| nonzero(row.position.mark_price))
-        .number("cost", |(row, _)| row.money(row.amounts.cost.into()))
-        .number("realised", |(row, _)| row.money(row.amounts.realised.into()))
-        .number("unrealised", |(row, _)| row.money(row.amounts.unrealised.into()))
-        .number("fees", |(row, _)| row.money(row.amounts.fees.into()))
-        .number("net", |(row, _)| row.money(row.net()))
-        .text("currency", |(row, _)| &row.currency.code)
+        .quantity("quantity", |position| position.quantity)
+        .price("average price", |position| (position.quantity != 0).then_some(position.average_price))
+        .price("mark price", |position| nonzero(position.mark_price))
+        .money("cost", |position| position.cost)
+        .money("realised", |position| position.realised)
+        .money("unrealised", |position| position.unrealised)
+        .money("fees", |position| position.fees)
+        .money("net", |it| i128::from(it.realised) + i128::from(it.unrealised) - i128::from(it.fees))
+        .text("currency", |(_, market)| &market.quote.code)
         .text("asset", |(_, market)| &market.base.code)
-        .text("note", |(row, _)| row.position.cost_is_estimate.then_some("estimated cost"));
+        .text("note", |(position, _)| position.cost_is_estimate.then_some("estimated cost"));
     context.print(table).await
-}
-
-/// A position, with its amounts in the currency of the table.
-struct Row {
-    position: api::MarketPosition,
-    amounts: api::ConvertedPosition,
-    currency: api::Asset,
-}
-
-impl Row {
-    fn net(&self) -> i128 {
-        i128::from(self.amounts.realised) + i128::from(self.amounts.unrealised) - i128::from(self.amounts.fees)
-    }
-
-    fn money(&self, amount: i128) -> String {
-        amounts::format(amount, self.currency.scale)
-    }
 }

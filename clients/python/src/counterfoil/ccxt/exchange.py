@@ -52,7 +52,7 @@ def _choice(choices: dict[str, T], value: str, name: str) -> T:
 
 
 def _reference(order_id: str, params: dict[str, Any]) -> m.OrderReference:
-    if "clientOrderId" in params:
+    if not order_id and "clientOrderId" in params:
         return m.OrderReference(client_order_key=params["clientOrderId"])
     if not str(order_id).isdecimal():
         raise ccxt.OrderNotFound(f"counterfoil: {order_id!r} is not an order id")

@@ -71,7 +71,7 @@ class ListFillsResponse(_message.Message):
     def __init__(self, fills: _Optional[_Iterable[_Union[Fill, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
 
 class MarketPosition(_message.Message):
-    __slots__ = ("market_id", "quantity", "cost", "average_price", "realised", "unrealised", "fees", "mark_price", "asset_id", "cost_is_estimate", "converted")
+    __slots__ = ("market_id", "quantity", "cost", "average_price", "realised", "unrealised", "fees", "mark_price", "asset_id", "cost_is_estimate")
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     QUANTITY_FIELD_NUMBER: _ClassVar[int]
     COST_FIELD_NUMBER: _ClassVar[int]
@@ -82,7 +82,6 @@ class MarketPosition(_message.Message):
     MARK_PRICE_FIELD_NUMBER: _ClassVar[int]
     ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     COST_IS_ESTIMATE_FIELD_NUMBER: _ClassVar[int]
-    CONVERTED_FIELD_NUMBER: _ClassVar[int]
     market_id: int
     quantity: int
     cost: int
@@ -93,38 +92,21 @@ class MarketPosition(_message.Message):
     mark_price: int
     asset_id: int
     cost_is_estimate: bool
-    converted: ConvertedPosition
-    def __init__(self, market_id: _Optional[int] = ..., quantity: _Optional[int] = ..., cost: _Optional[int] = ..., average_price: _Optional[int] = ..., realised: _Optional[int] = ..., unrealised: _Optional[int] = ..., fees: _Optional[int] = ..., mark_price: _Optional[int] = ..., asset_id: _Optional[int] = ..., cost_is_estimate: bool = ..., converted: _Optional[_Union[ConvertedPosition, _Mapping]] = ...) -> None: ...
-
-class ConvertedPosition(_message.Message):
-    __slots__ = ("currency_asset_id", "cost", "realised", "unrealised", "fees")
-    CURRENCY_ASSET_ID_FIELD_NUMBER: _ClassVar[int]
-    COST_FIELD_NUMBER: _ClassVar[int]
-    REALISED_FIELD_NUMBER: _ClassVar[int]
-    UNREALISED_FIELD_NUMBER: _ClassVar[int]
-    FEES_FIELD_NUMBER: _ClassVar[int]
-    currency_asset_id: int
-    cost: int
-    realised: int
-    unrealised: int
-    fees: int
-    def __init__(self, currency_asset_id: _Optional[int] = ..., cost: _Optional[int] = ..., realised: _Optional[int] = ..., unrealised: _Optional[int] = ..., fees: _Optional[int] = ...) -> None: ...
+    def __init__(self, market_id: _Optional[int] = ..., quantity: _Optional[int] = ..., cost: _Optional[int] = ..., average_price: _Optional[int] = ..., realised: _Optional[int] = ..., unrealised: _Optional[int] = ..., fees: _Optional[int] = ..., mark_price: _Optional[int] = ..., asset_id: _Optional[int] = ..., cost_is_estimate: bool = ...) -> None: ...
 
 class ListPositionsRequest(_message.Message):
-    __slots__ = ("account_id", "market_id", "at_time", "consistency", "by_asset", "currency_asset_id")
+    __slots__ = ("account_id", "market_id", "at_time", "consistency", "by_asset")
     ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     AT_TIME_FIELD_NUMBER: _ClassVar[int]
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
     BY_ASSET_FIELD_NUMBER: _ClassVar[int]
-    CURRENCY_ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     account_id: int
     market_id: int
     at_time: int
     consistency: _types_pb2.Consistency
     by_asset: bool
-    currency_asset_id: int
-    def __init__(self, account_id: _Optional[int] = ..., market_id: _Optional[int] = ..., at_time: _Optional[int] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ..., by_asset: bool = ..., currency_asset_id: _Optional[int] = ...) -> None: ...
+    def __init__(self, account_id: _Optional[int] = ..., market_id: _Optional[int] = ..., at_time: _Optional[int] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ..., by_asset: bool = ...) -> None: ...
 
 class ListPositionsResponse(_message.Message):
     __slots__ = ("positions", "position")

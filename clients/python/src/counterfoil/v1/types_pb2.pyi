@@ -252,6 +252,7 @@ class Rejection(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     REJECTION_QUOTING_BLOCKED: _ClassVar[Rejection]
     REJECTION_DEADLINE_PASSED: _ClassVar[Rejection]
     REJECTION_NOTIONAL_BELOW_MIN: _ClassVar[Rejection]
+    REJECTION_MAXIMUM_FEE_CHANGED: _ClassVar[Rejection]
 ASSET_KIND_UNSPECIFIED: AssetKind
 ASSET_KIND_CURRENCY: AssetKind
 ASSET_KIND_SECURITY: AssetKind
@@ -469,6 +470,7 @@ REJECTION_DEMAND_REFILLED: Rejection
 REJECTION_QUOTING_BLOCKED: Rejection
 REJECTION_DEADLINE_PASSED: Rejection
 REJECTION_NOTIONAL_BELOW_MIN: Rejection
+REJECTION_MAXIMUM_FEE_CHANGED: Rejection
 
 class Position(_message.Message):
     __slots__ = ("term", "index", "sequence")

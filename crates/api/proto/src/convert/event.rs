@@ -21,17 +21,21 @@ pub fn record(record: RecordView<'_>) -> pb::Record {
 /// Converts a record's events from the sequence `from` onward, with their postings.
 pub fn events(record: RecordView<'_>, from: Sequence) -> impl Iterator<Item = pb::Event> {
     let events = record.events().filter(move |(sequence, ..)| *sequence >= from);
-    events.map(move |(sequence, body, postings)| {
-        let mut event = event(sequence, record.stamp.time, body, postings);
-        // Released FIX gateways take an order's key from its annotations if it has any, even if the key is its own id.
-        if let Some(pb::event::Body::Annotated(annotations)) = &mut event.body
-            && record.origin.is_some_and(|origin| origin.key.scope == Scope::Trading)
-            && !annotations.effective_date.is_empty()
-        {
-            annotations.key = crate::keys::key_of(record);
-        }
-        event
-    })
+    events.map(move |(sequence, body, postings)| event_of(record, sequence, body, postings))
+}
+
+/// Converts one of a record's events, with these of its postings.
+#[must_use]
+pub fn event_of(record: RecordView<'_>, sequence: Sequence, body: &EventBody, postings: &[Posting]) -> pb::Event {
+    let mut event = event(sequence, record.stamp.time, body, postings);
+    // Released FIX gateways take an order's key from its annotations if it has any, even if the key is its own id.
+    if let Some(pb::event::Body::Annotated(annotations)) = &mut event.body
+        && record.origin.is_some_and(|origin| origin.key.scope == Scope::Trading)
+        && !annotations.effective_date.is_empty()
+    {
+        annotations.key = crate::keys::key_of(record);
+    }
+    event
 }
 
 /// Converts a record without its events.

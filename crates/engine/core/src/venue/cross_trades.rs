@@ -4,7 +4,7 @@
 //! realised at once in the position of the base asset, which also bears the fees.
 
 use super::amend::Listing;
-use super::average_cost::{Deal, scaled};
+use super::average_cost::{Deal, FinePrice, scaled};
 use super::hooks::VenueHooks;
 use super::position_changes::AssetStep;
 use crate::base::{LedgerOf, TermsKey};
@@ -28,20 +28,6 @@ impl Rate {
     }
 }
 
-/// The conversion of amounts from one asset to another, at the current marks.
-#[derive(Debug, Clone)]
-pub struct Conversion(Vec<Rate>);
-
-impl Conversion {
-    /// Converts an amount, rounding to the nearest unit.
-    #[must_use]
-    pub fn convert(&self, amount: i128) -> i128 {
-        // Extra digits keep the rounding in an intermediate asset out of the result.
-        const PRECISION: i128 = 1_000_000_000_000;
-        scaled(self.0.iter().fold(amount.saturating_mul(PRECISION), |it, rate| rate.convert(it)), 1, PRECISION)
-    }
-}
-
 /// Whether a trade enters the positions or is taken out of them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Effect {
@@ -58,16 +44,14 @@ impl<P: VenueHooks> LedgerOf<P> {
         }
     }
 
-    /// Returns the conversion between two assets: by a market in both, or else through the currency of either.
-    #[must_use]
-    pub fn conversion(&self, from: AssetId, to: AssetId) -> Option<Conversion> {
-        if from == to {
-            return Some(Conversion(Vec::new()));
-        }
-        let currency = |asset| Some(self.venue.positions.opening(self.books.assets().slot(asset)?)?.currency);
-        let through = |between| Some(vec![self.rate(from, between)?, self.rate(between, to)?]);
-        let direct = self.rate(from, to).map(|rate| vec![rate]);
-        direct.or_else(|| [from, to].into_iter().filter_map(currency).find_map(through)).map(Conversion)
+    /// Returns an asset's mark from its oldest listed market in another currency that has a price and a rate.
+    #[cold]
+    pub(super) fn converted_mark(&self, asset: Slot) -> Option<FinePrice> {
+        let currency = self.venue.positions.opening(asset).filter(|_| self.has(Rule::CrossTradesConverted))?.currency;
+        let markets = self.venue.positions.markets(asset).iter().map(|slot| &self.venue.markets[*slot]);
+        markets
+            .filter(|market| market.listing != Listing::Delisted)
+            .find_map(|market| Some(self.rate(market.market.quote, currency)?.convert(market.fine(market.mark()?))))
     }
 
     fn rate(&self, from: AssetId, to: AssetId) -> Option<Rate> {
@@ -115,7 +99,7 @@ impl<P: VenueHooks> LedgerOf<P> {
         if original <= opening.at.max(rate.since).max(self.venue.positions.unconverted_through.unwrap_or_default()) {
             return;
         }
-        let mark = self.mark_of(base);
+        let Some(mark) = self.mark_of(base) else { return };
         for (owner, deal) in deals {
             let deal = Box::new(Deal { proceeds: rate.convert(deal.proceeds), fee: rate.convert(deal.fee), ..deal });
             let balance = self.balance_slot(owner, base);

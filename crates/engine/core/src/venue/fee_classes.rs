@@ -145,8 +145,11 @@ impl<P: VenueHooks> LedgerOf<P> {
         let own = self.venue.markets[market].unit_fees(order);
         if order.filled > Quantity(0) && (schedule.unit_fees != UnitFees::default() || own.is_some()) {
             let UnitFees { minimum, maximum, .. } = own.unwrap_or_default();
-            if !self.has(Rule::ReplaceKeepsOnlyFeeBounds) || schedule.unit_fees.maximum != maximum {
+            if !self.has(Rule::ReplaceKeepsOnlyFeeBounds) {
                 return Ok(order.fee_class);
+            }
+            if schedule.unit_fees.maximum != maximum {
+                return Err(Rejection::MaximumFeeChanged);
             }
             schedule.unit_fees.minimum = minimum;
         }

@@ -98,7 +98,6 @@ pub use clearing::Clearing;
 pub use control::TradingDay;
 pub use counterfoil_vocabulary::command::InvalidCalendar;
 pub use counterfoil_vocabulary::types::PhaseSetter;
-pub use cross_trades::Conversion;
 pub use earlier_trades::EarlierTrades;
 pub(crate) use hooks::VenueHooks;
 pub use leases::STALE_AFTER;

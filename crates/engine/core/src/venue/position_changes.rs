@@ -48,7 +48,7 @@ pub enum AssetStep {
     CrossTrade {
         /// The trade in the asset's currency. Its price is not used.
         deal: Box<Deal>,
-        mark: Option<FinePrice>,
+        mark: FinePrice,
     },
     /// A revision of a trade from before the asset's first price, which changes the opening quantity by this much.
     OpeningQuantity(i64),
@@ -121,7 +121,7 @@ impl AssetChange {
             AssetStep::Reversal { change, undone, mark } => self.reverse(position, *change, *undone, *mark),
             AssetStep::Revision(it) => position.revise(held, it.old, it.new, it.original, self.at),
             AssetStep::CrossTrade { deal, mark } => {
-                let transfer = self.deal_at(deal.quantity, mark.unwrap_or(position.average.price));
+                let transfer = self.deal_at(deal.quantity, *mark);
                 position.proceeds = position.proceeds.saturating_add(deal.proceeds.saturating_sub(transfer.proceeds));
                 position.fees = position.fees.saturating_add(deal.fee);
             }

@@ -104,7 +104,7 @@ impl MarketEntry {
     }
 
     #[inline]
-    fn fine(&self, Price(price): Price) -> FinePrice {
+    pub(super) fn fine(&self, Price(price): Price) -> FinePrice {
         i128::from(price) * self.price_unit()
     }
 
@@ -175,7 +175,7 @@ impl<P: VenueHooks> LedgerOf<P> {
         let Some(&opening) = self.venue.positions.opening(asset).filter(|it| it.currency == entry.market.quote) else {
             return;
         };
-        let Some(mark) = self.mark_of(asset) else {
+        let Some(mark) = self.mark_in_own_currency(asset) else {
             if old.original > self.venue.positions.upgraded_at.unwrap_or_default()
                 && self.horizons().records < opening.at.plus(1)
                 && !self.venue.has_trades_in(asset, opening.currency)
@@ -364,6 +364,10 @@ impl<P: VenueHooks> LedgerOf<P> {
     }
 
     pub(super) fn mark_of(&self, asset: Slot) -> Option<FinePrice> {
+        self.mark_in_own_currency(asset).or_else(|| self.converted_mark(asset))
+    }
+
+    fn mark_in_own_currency(&self, asset: Slot) -> Option<FinePrice> {
         self.marking_market(asset).and_then(|market| Some(market.fine(self.mark_for_assets(market)?)))
     }
 
@@ -426,7 +430,7 @@ impl<P: VenueHooks> LedgerOf<P> {
         let opening = self.venue.positions.opening(asset).copied().unwrap_or(own);
         let position = stored.unwrap_or_else(|| opening.position(balance.into(), whole));
         let position = earlier.carry_into(opening.revise(position, whole), opening.revised, whole);
-        let (quantity, mark) = (i128::from(balance.posted.0), self.mark_for_assets(market));
+        let (quantity, mark) = (i128::from(balance.posted.0), self.mark_of(asset));
         let cost = value(quantity, position.average.price, whole);
         Some(AssetPosition {
             asset: balance.asset,
@@ -435,9 +439,9 @@ impl<P: VenueHooks> LedgerOf<P> {
             cost,
             average_price: scaled(position.average.price, quantity.signum().abs(), market.price_unit()),
             realised: position.proceeds.saturating_add(cost),
-            unrealised: mark.map_or(0, |mark| value(quantity, market.fine(mark), whole).saturating_sub(cost)),
+            unrealised: mark.map_or(0, |mark| value(quantity, mark, whole).saturating_sub(cost)),
             fees: position.fees,
-            mark,
+            mark: mark.map(|mark| Price(u64::try_from(scaled(mark, 1, market.price_unit())).unwrap_or(u64::MAX))),
             is_estimate: position.average.is_estimate && quantity != 0,
         })
     }

@@ -7,6 +7,12 @@ use crate::rules::Rule;
 use crate::table::Slot;
 use crate::types::{Day, Phase};
 
+/// Returns the date of a trade. No time zone is two days behind UTC, so such a trading date is left over from a calendar
+/// that has ended.
+fn dated(trading_date: Option<Day>, today: Day) -> Day {
+    trading_date.filter(|date| date.0 >= today.0 - 1).unwrap_or(today)
+}
+
 impl<P: VenueHooks> LedgerOf<P> {
     /// Notes that the current record settles or cancels a trade in this market.
     #[inline]
@@ -25,9 +31,8 @@ impl<P: VenueHooks> LedgerOf<P> {
     /// Returns whether a trade in this market would have another date than a trade that the current record has.
     pub(super) fn has_trade_of_other_date(&self, market: Slot, cx: &Context<'_>) -> bool {
         let today = Day::of(self.time());
-        let date = self.venue.markets[market].control.state.day.map_or(today, |day| day.date);
-        let is_other =
-            |body: &EventBody| matches!(body, EventBody::Trade(it) if it.trading_date.unwrap_or(today) != date);
+        let date = dated(self.venue.markets[market].control.state.day.map(|day| day.date), today);
+        let is_other = |body: &EventBody| matches!(body, EventBody::Trade(it) if dated(it.trading_date, today) != date);
         cx.effects.last_record().is_some_and(|record| record.bodies().any(is_other))
     }
 
@@ -47,7 +52,7 @@ impl<P: VenueHooks> LedgerOf<P> {
             EventBody::TradeCancelled(cancelled) => outside_book(&cancelled.trade),
             _ => None,
         };
-        let traded = cx.effects.last_record()?.bodies().find_map(date_of)?;
+        let traded = dated(cx.effects.last_record()?.bodies().find_map(date_of), today);
         let date = self.closed_through().map_or(traded, |closed| traded.max(Day(closed.0 + 1)));
         (date != today && self.has(Rule::TradesDated)).then_some(date)
     }

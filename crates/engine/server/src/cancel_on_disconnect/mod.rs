@@ -52,6 +52,8 @@ pub struct TimerCommand {
     request: u64,
     /// The command's index in its request.
     index: usize,
+    /// The earliest time of the next command that renews the lease. It limits the history of rejected renewals.
+    next_command: Option<Instant>,
 }
 
 /// An account id, with the session id of a `CancelSessionAfter` command or `None` for `CancelAllAfter`.
@@ -69,7 +71,17 @@ impl TimerCommand {
         let pb::CancelSessionAfter { account_id, seconds, while_connected, lease_id, renew_only, .. } = timer;
         let key = (account_id, session);
         let lease = (lease_id != 0).then_some(LeaseId(lease_id));
-        Some(Self { key, seconds, while_connected, lease, is_new_lease: false, renew_only, request, index })
+        Some(Self {
+            key,
+            seconds,
+            while_connected,
+            lease,
+            is_new_lease: false,
+            renew_only,
+            request,
+            index,
+            next_command: None,
+        })
     }
 
     const fn is_registration(&self) -> bool {
@@ -359,7 +371,11 @@ impl CancelTimers {
                 timer.lease.get_or_insert_with(|| anonymous_lease(self.client, (account_id, session)));
             }
             let is_renewed = timer.lease.is_some_and(|lease| renew_held(AccountId(account_id), lease, timer.seconds));
-            if !is_renewed && (session.is_some() || !keeps_switches) {
+            let is_early = timer.next_command.is_some_and(|next| now < next);
+            if !is_renewed && !is_early && (session.is_some() || !keeps_switches) {
+                let interval = Duration::from_secs(timer.seconds.into()) / RENEWALS_PER_TIMEOUT;
+                timer.next_command =
+                    (renewals.holds_leases && interval > HELD_RENEWAL_INTERVAL_MAX).then(|| now + interval);
                 renewals.push(timer.renewal(), timer.lease);
             }
         }

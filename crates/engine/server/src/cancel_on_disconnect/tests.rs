@@ -158,3 +158,10 @@ async fn a_stall_does_not_excuse_a_stale_lease() {
         assert_eq!((timers.has_lost_lease(stall, 4), timers.has_lost_lease(stall, 5)), (false, is_lost));
     }
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_lease_that_the_leader_does_not_hold_has_at_most_three_commands_per_timeout() {
+    let mut timers = CancelTimers::new(Activity::default(), None);
+    send(&mut timers, session_timer(7, 5, 30), 5);
+    assert_eq!(run(&mut timers, 65, 5, true).await.len(), 6);
+}

@@ -84,6 +84,13 @@ impl Orders {
         if !self.reporter.lookup.client.has_feature_level(QUOTES_SINCE).await? {
             return Err(invalid("quotes require feature level 5").into());
         }
+        let is_cancel_without_account =
+            request.message.msg_type() == "Z" && request.message.get(tags::ACCOUNT).is_none();
+        if is_cancel_without_account && self.config.accounts.len() > 1 {
+            return Err(
+                invalid("the session has several accounts; set Account(1), or send OrderMassCancelRequest").into()
+            );
+        }
         request.account_id = self.account_or_default(request).await?;
         let message = &request.message;
         let command =

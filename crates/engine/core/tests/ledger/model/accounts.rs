@@ -127,6 +127,9 @@ impl Model {
                 _ => None,
             })
             .max()?;
+        if date.0 + 1 < today.0 {
+            date = today;
+        }
         while self.is_closed(date) {
             date.0 += 1;
         }

@@ -52,6 +52,12 @@ impl Model {
         };
         let (market, phase) = self.market(old.new.market).expect("an order's market exists");
         let order = self.replaced(old, replace);
+        let is_new_offer = order.open > 0 && (order.new.pricing != old.new.pricing || order.open > old.open);
+        let has_other_maximum =
+            self.fees_of(old.new.account, market.market).unit_fees.maximum != old.fees.unit_fees.maximum;
+        if self.level >= 5 && is_new_offer && old.filled > 0 && has_other_maximum {
+            rejections.push(Rejection::MaximumFeeChanged);
+        }
         self.check_not_suspended(market.market, rejections);
         if let Some(stop) = replace.stop {
             let is_fixed = old.terms.stop.is_some() && !old.trails() && old.reached.is_none();

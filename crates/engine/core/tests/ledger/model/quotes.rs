@@ -146,7 +146,8 @@ impl Model {
         }
         let is_met =
             |it: &Order| it.new.market == market && it.new.side != side && !it.terms.waits() && it.accepts(price);
-        let day = |date: Option<Day>| date.unwrap_or(Day::of(self.time));
+        let day =
+            |date: Option<Day>| date.filter(|date| date.0 + 1 >= Day::of(self.time).0).unwrap_or(Day::of(self.time));
         let is_other_day = |it: &EventBody| matches!(it, EventBody::Trade(it) if day(it.trading_date) != day(self.control(market).date));
         if self.orders.iter().any(is_met) && events.iter().any(is_other_day) {
             return Err(vec![Rejection::PostOnlyWouldTrade]);

@@ -12,8 +12,9 @@ use crate::filter::Filter;
 use crate::history::{EventReader, History, HistoryReader};
 use crate::reads::Reads;
 use counterfoil_core::event::{EventBody, Posting};
-use counterfoil_core::types::{AccountId, PlanId, Sequence};
+use counterfoil_core::types::{AccountId, Day, PlanId, Sequence};
 use counterfoil_core::{Ledger, Record};
+use counterfoil_proto::convert::accounting::date_text;
 use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::convert::{ToWire, event};
 use counterfoil_proto::v1 as pb;
@@ -102,6 +103,8 @@ struct RedactedEvent<'a> {
     postings: Vec<Posting>,
     /// Whether the caller may know both accounts of each lot that the event lists.
     knows_counterparties: bool,
+    /// The effective date, if the caller may read nothing else of the record's annotations.
+    date: Option<Day>,
 }
 
 impl<'a> RedactedRecord<'a> {
@@ -120,7 +123,13 @@ impl<'a> RedactedRecord<'a> {
                 // stream includes the trade only if the reader may also see one of its postings, such as a fee.
                 let is_market_data = book_trade_market(body).is_some_and(|market| viewer.reads(Owner::Market(market)));
                 let body = (is_visible || is_market_data).then_some(body);
-                events.push(RedactedEvent { sequence, body, postings, knows_counterparties });
+                events.push(RedactedEvent { sequence, body, postings, knows_counterparties, date: None });
+            } else if let EventBody::Annotated(annotations) = body
+                && let Some(date) = annotations.effective_date
+                && events.iter().any(|event| !event.postings.is_empty())
+            {
+                // The account's statement shows this date too.
+                events.push(RedactedEvent { sequence, body: None, postings, knows_counterparties, date: Some(date) });
             }
         }
         Self { viewer, record, events }
@@ -153,12 +162,20 @@ impl<'a> RedactedRecord<'a> {
 
     fn convert(&self, visible: &RedactedEvent<'_>) -> pb::Event {
         use pb::event::Body;
+        if let Some(date) = visible.date {
+            let annotations = pb::Annotations { effective_date: date_text(date), ..Default::default() };
+            return pb::Event {
+                sequence: visible.sequence.0,
+                body: Some(Body::Annotated(annotations)),
+                postings: Vec::new(),
+            };
+        }
         let Some(body) = visible.body else {
             let postings = visible.postings.iter().map(|it| it.to_wire()).collect();
             return pb::Event { sequence: visible.sequence.0, body: Some(Body::Hidden(pb::HiddenEvent {})), postings };
         };
         let viewer = self.viewer;
-        let mut event = event::event(visible.sequence, self.record.stamp.time, body, &visible.postings);
+        let mut event = event::event_of(self.record.view(), visible.sequence, body, &visible.postings);
         let reads = |account| viewer.reads_account(account);
         match &mut event.body {
             Some(Body::TradeReported(report)) => _ = redact_report(report, reads),

@@ -150,7 +150,7 @@ async fn statistics_follow_the_recorded_trading_day() {
             let order = pb::NewOrder { account_id, market_id: MARKET.0, side, quantity, pricing, ..Default::default() };
             venue.send(pb::command::Body::NewOrder(order));
         }
-        venue.last().0
+        venue.trades.last().expect("a trade").id.0
     };
     let statistics = async |venue: &Venue| {
         let (ledger, caches, last, now) = (venue.store.ledger(), caches.clone(), venue.last(), venue.now);

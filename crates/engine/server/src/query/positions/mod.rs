@@ -12,7 +12,7 @@ mod valuation;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use self::valuation::{capped, convert, valued};
+use self::valuation::{capped, valued};
 use super::Queries;
 use super::trades::creation;
 use crate::errors::ApiError;
@@ -24,7 +24,7 @@ use counterfoil_core::Ledger;
 use counterfoil_core::event::{EventBody, SettledTrade};
 use counterfoil_core::rules::POSITIONS_SINCE;
 use counterfoil_core::trading::{AssetPosition, TradeTotals};
-use counterfoil_core::types::{AccountId, AssetId, MarketId, Price, Sequence, Timestamp};
+use counterfoil_core::types::{AccountId, MarketId, Price, Sequence, Timestamp};
 use counterfoil_proto::convert::Invalid;
 use counterfoil_proto::convert::request::{self, Consistency};
 use counterfoil_proto::v1 as pb;
@@ -168,13 +168,11 @@ impl Queries {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let account = request::account_id(req.account_id, "account_id")?;
         let market = request::market_id_or_all(req.market_id);
-        let currency = Some(AssetId(req.currency_asset_id)).filter(|id| id.0 != 0);
-        if req.at_time != 0 && (req.by_asset || currency.is_some()) {
-            let other = if req.by_asset { "by_asset" } else { "currency_asset_id" };
-            return Err(Invalid::not_allowed("at_time", &format!("cannot be combined with {other}")).into());
-        }
         if req.by_asset {
-            return self.positions_by_asset(account, market, currency, consistency).await;
+            if req.at_time != 0 {
+                return Err(Invalid::not_allowed("at_time", "cannot be combined with by_asset").into());
+            }
+            return self.positions_by_asset(account, market, consistency).await;
         }
         let at_time = Some(Timestamp(req.at_time)).filter(|time| time.0 != 0);
         let inspect = move |ledger: &Ledger| {
@@ -199,9 +197,9 @@ impl Queries {
                 let valued = valued(&position, id, price, ledger.notional_divisor(id)?);
                 Some(pb::MarketPosition { asset_id: ledger.market(id)?.base.0, ..valued })
             };
-            convert(marked.iter().filter_map(valued).collect(), currency, ledger)
+            marked.iter().filter_map(valued).collect()
         };
-        let positions = self.reads.inspect(Consistency::Stale, value).await?.value?;
+        let positions = self.reads.inspect(Consistency::Stale, value).await?.value;
         Ok(pb::ListPositionsResponse { positions, position: Some(state_read.position) })
     }
 
@@ -210,7 +208,6 @@ impl Queries {
         &self,
         account: AccountId,
         market: Option<MarketId>,
-        currency: Option<AssetId>,
         consistency: Consistency,
     ) -> Result<pb::ListPositionsResponse, ApiError> {
         let inspect = move |ledger: &Ledger| {
@@ -231,11 +228,10 @@ impl Queries {
         let list = move |ledger: &Ledger| {
             let asset = market.and_then(|id| ledger.market(id)).map(|market| market.base);
             let positions = ledger.asset_positions(account, &earlier).into_iter();
-            let positions = positions.filter(|it| asset.is_none_or(|asset| asset == it.asset));
-            convert(positions.map(to_wire).collect(), currency, ledger)
+            positions.filter(|it| asset.is_none_or(|asset| asset == it.asset)).map(to_wire).collect()
         };
         let state_read = self.reads.inspect(Consistency::Stale, list).await?;
-        Ok(pb::ListPositionsResponse { positions: state_read.value?, position: Some(state_read.position) })
+        Ok(pb::ListPositionsResponse { positions: state_read.value, position: Some(state_read.position) })
     }
 
     /// Folds an account's trades up to event `through`, as they stand at event `now` or just before `at_time`.
@@ -277,6 +273,5 @@ fn to_wire(position: AssetPosition) -> pb::MarketPosition {
         fees: capped(position.fees),
         mark_price: position.mark.map_or(0, |price| price.0),
         cost_is_estimate: position.is_estimate,
-        converted: None,
     }
 }

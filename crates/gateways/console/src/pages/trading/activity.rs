@@ -28,8 +28,8 @@ impl Screen<'_> {
                 by_asset: true,
                 account_id: account.account_id,
                 market_id: self.instrument.market.market_id,
+                at_time: 0,
                 consistency: self.client.read_consistency(),
-                ..Default::default()
             };
             let positions = match self.client.call_optional(request).await? {
                 Some(response) => response.positions,
