@@ -95,8 +95,9 @@ task_sim() {
   nice cargo sim --first 1000001 --seeds 4 --seconds 60 --cover nothing
 }
 
+# The Python suites take their ports from a range that the Rust tests also use, so they wait for those.
 ## Checks the Python client, with the newest grpcio.
-## after: tests
+## after: external-tests
 task_python-client() {
   install_packages python3-venv
   build_debug
@@ -111,7 +112,7 @@ task_typescript-client() {
 }
 
 ## Tests the exports to PostgreSQL, Parquet and webhooks.
-## after: tests
+## after: external-tests
 task_export() {
   build_debug
   tests/export/check "$binary"

@@ -77,6 +77,8 @@ def test_quotes_through_failovers(binary: str, tmp_path: Path) -> None:
             arguments = [f"--account={MAKER}", "--price=100", "--traded-max=15000", f"--seconds={SECONDS + 120}"]
             # A wrong checksum is a warning.
             command = [sys.executable, "-W", "error::UserWarning", str(EXAMPLE), endpoints, *arguments]
+            # A shell's background job ignores SIGINT, and the example would inherit that.
+            signal.signal(signal.SIGINT, signal.default_int_handler)
             maker = subprocess.Popen([*command, *(f"S{number}/USD" for number in MARKETS)], stdout=output)
             try:
                 with ThreadPoolExecutor() as pool:
