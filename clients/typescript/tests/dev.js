@@ -1,7 +1,6 @@
 /** Runs `counterfoil dev`, which loads the demo data and restarts a node that is killed. */
 
 import { spawn } from "node:child_process";
-import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
@@ -30,19 +29,34 @@ export async function until(condition) {
   throw new Error(`timed out waiting for ${condition}`);
 }
 
-function isFree(port) {
+/** Returns a server on this port, or `undefined` if the port is in use. */
+function listen(port) {
   return new Promise((resolve) => {
-    const server = createServer().on("error", () => resolve(false));
-    server.listen(port, "127.0.0.1", () => server.close(() => resolve(true)));
+    const server = createServer().on("error", () => resolve(undefined));
+    server.listen(port, "127.0.0.1", () => resolve(server.unref()));
   });
 }
 
-export async function startCluster(...options) {
-  const port = await until(async () => {
-    const first = randomInt(12_000, 19_000);
+async function isFree(port) {
+  const server = await listen(port);
+  if (server) await new Promise((resolve) => server.close(resolve));
+  return server !== undefined;
+}
+
+/**
+ * Returns the first port of a cluster. The port after its nodes' stays bound until this process exits, so that no other
+ * test takes the ports before the cluster starts, or while a node is down. No other suite uses this range.
+ */
+async function reservePorts() {
+  for (let first = 11_000; first < 11_100; first += 4) {
     const ports = [0, 100, 200, 300].flatMap((offset) => [0, 1, 2].map((node) => first + offset + node));
-    return (await Promise.all(ports.map(isFree))).every(Boolean) && first;
-  });
+    if ((await listen(first + 3)) && (await Promise.all(ports.map(isFree))).every(Boolean)) return first;
+  }
+  throw new Error("no ports are free from 11000 to 11399");
+}
+
+export async function startCluster(...options) {
+  const port = await reservePorts();
   const directory = mkdtempSync(join(tmpdir(), "counterfoil-"));
   const { COUNTERFOIL_BINARY: binary, ...env } = process.env;
   const dev = spawn(binary, ["dev", "--dir", directory, "--port", port, ...options], {
