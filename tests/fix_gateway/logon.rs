@@ -1,13 +1,15 @@
-//! Authentication by certificate and by token, on a cluster with access control.
+//! Authentication by certificate and by token, and the principal's rate limit, on a cluster with access control.
 
 use std::io::{Read, Write};
 use std::sync::Arc;
+use std::time::Instant;
 
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::{ClientConfig, ClientConnection, RootCertStore, StreamOwned};
 
 use super::support::{Gateway, LOGON, Trader, Venue, connect};
+use crate::support::dev::TIMEOUT;
 
 const SETTINGS: &str = "
     cluster.ca_file = 'certificates/node-ca.pem'
@@ -99,4 +101,44 @@ fn a_session_acts_as_its_own_principal() {
     drop(gateway);
     let gateway = venue.gateway(&SETTINGS.replace("principal = 'ann'", "principal = 'admin'"));
     send_logon(&venue, &gateway, None, &format!("|554={foreign}")).expect("A|34=1");
+}
+
+#[test]
+fn cancellations_overtake_the_orders_that_the_principals_rate_limit_delays() {
+    let venue = Venue::start(&["--secure"]);
+    administer(&venue, "certs client ann");
+    administer(&venue, "ctl access grant ann trader --account 1001");
+    administer(&venue, "ctl access grant ann trader --market AAPL/USD");
+    let gateway = venue.gateway(SETTINGS);
+    let mut ann = log_on(&venue, &gateway, Some("ann"), None);
+    ann.expect("A");
+    let order = |id: &str, price: u32| format!("D|11={id}|1=1001|38=1|40=2|44={price}|59=1");
+    ann.send(&order("single", 11)).expect("8|150=0");
+    ann.send(&order("other", 12)).expect("8|150=0");
+
+    // The orders that follow require a minute of this allowance.
+    administer(&venue, "ctl access rate-limit ann --commands 1");
+    let burst = 60;
+    for number in 0..burst {
+        ann.send(&order(&format!("burst-{number}"), 10));
+    }
+    ann.expect("8|150=0|11=burst-0");
+    ann.send(&order("late", 10)).send("F|11=one|41=single").send("q|11=all|1=1001|530=7").flush();
+    let deadline = Instant::now() + TIMEOUT;
+    while ["11.00", "12.00"].iter().any(|it| administer(&venue, "ctl order list --account 1001").contains(it)) {
+        assert!(Instant::now() < deadline, "the orders are still open");
+    }
+    administer(&venue, "ctl access rate-limit ann --commands 0");
+
+    let mut reports = Vec::new();
+    let last = loop {
+        let message = ann.receive().expect("the connection is open");
+        let Some(exec_type) = message.get(150) else { break message };
+        reports.push(format!("{exec_type} {}", message.get(11).unwrap()));
+    };
+    assert_eq!((last.msg_type(), last.number(533)), ("r", Some(burst + 2)), "{last:?} after {reports:?}");
+    let index = |report: &str| reports.iter().position(|it| it == report).expect(report);
+    assert!(index("4 one").max(index("4 other")) < index("0 late"), "{reports:?}");
+    assert!(index("0 late") < index("4 late"), "{reports:?}");
+    assert_eq!(reports.iter().filter(|it| it.starts_with('4')).count() as u64, burst + 3, "{reports:?}");
 }

@@ -8,12 +8,13 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::pin::pin;
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
 use futures::FutureExt as _;
 use futures::future::{Fuse, FusedFuture as _};
-use tokio::sync::mpsc;
+use tokio::sync::{Notify, mpsc};
 use tokio::task::JoinHandle;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::client::Grpc;
@@ -80,6 +81,7 @@ pub struct Session {
 pub struct SessionSender {
     requests: mpsc::Sender<Vec<api::Command>>,
     sent: u64,
+    overloaded: Arc<Notify>,
 }
 
 /// The receiving half. Dropping it ends the session.
@@ -94,6 +96,7 @@ impl Session {
         let in_flight = options.in_flight.max(1);
         let (requests, from_user) = mpsc::channel(in_flight);
         let (to_user, responses) = mpsc::channel(in_flight);
+        let overloaded = Arc::new(Notify::new());
         let driver = Driver {
             client: Client {
                 options: ClientOptions { deadline: options.deadline, attempt: options.stall },
@@ -109,9 +112,13 @@ impl Session {
             ended: false,
             progress: Instant::now(),
             reopened: 0,
+            overloaded: Arc::clone(&overloaded),
         };
         let driver = tokio::spawn(driver.run());
-        Self { sender: SessionSender { requests, sent: 0 }, receiver: SessionReceiver { responses, driver } }
+        Self {
+            sender: SessionSender { requests, sent: 0, overloaded },
+            receiver: SessionReceiver { responses, driver },
+        }
     }
 }
 
@@ -124,6 +131,13 @@ impl SessionSender {
         self.requests.send(commands).await.map_err(|_| ClientError::SessionEnded)?;
         self.sent += 1;
         Ok(self.sent)
+    }
+
+    /// Waits until a node has refused a request as `OVERLOADED` since the last call. The session retries that request, and
+    /// all later ones wait behind it, so an urgent cancellation should be sent outside the session. This method is cancel
+    /// safe.
+    pub async fn overloaded(&self) {
+        self.overloaded.notified().await;
     }
 }
 
@@ -162,6 +176,7 @@ struct Driver {
     progress: Instant,
     /// The number of streams opened since the last response.
     reopened: u32,
+    overloaded: Arc<Notify>,
 }
 
 /// A request that awaits its response.
@@ -231,6 +246,9 @@ impl Driver {
                 StreamEnd::Done => return,
                 StreamEnd::Fatal(error) => error,
                 StreamEnd::Retry(refusal) if self.progress.elapsed() < self.options.deadline => {
+                    if refusal.reason == "OVERLOADED" {
+                        self.overloaded.notify_one();
+                    }
                     let knows_leader = self.client.nodes.learn(&endpoint, &refusal);
                     self.reopened += 1;
                     if self.reopened == 1 {

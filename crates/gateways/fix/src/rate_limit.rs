@@ -76,7 +76,7 @@ impl RateLimit {
 
 /// Returns whether a request is an OrderCancelRequest, an OrderMassCancelRequest, a QuoteCancel, or a MassQuote whose
 /// sizes are all zero.
-fn only_cancels(request: &Message) -> bool {
+pub fn only_cancels(request: &Message) -> bool {
     let mut sizes = request.all(tags::BID_SIZE).chain(request.all(tags::OFFER_SIZE));
     match request.msg_type() {
         "F" | "q" | "Z" => true,

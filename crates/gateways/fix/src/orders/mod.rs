@@ -4,7 +4,7 @@
 //! ([`reporter`]), and rejections and queries get [`responses`] of their own. This module merges reports and responses:
 //! it reports events only up to the oldest request's position in the ledger, and then completes that request. The
 //! client therefore sees responses in the order of its requests. If a cancel comes too late, the client sees the fill
-//! before the rejection.
+//! before the rejection. Only under the cluster's rate limit does a cancellation [overtake](overtaking) earlier requests.
 
 mod cache;
 mod cursor;
@@ -13,6 +13,7 @@ mod keys;
 mod leases;
 mod lookup;
 mod order;
+mod overtaking;
 mod queue;
 mod quotes;
 mod reporter;
@@ -21,6 +22,7 @@ mod responses;
 mod streams;
 pub mod terms;
 
+use std::collections::HashSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -34,6 +36,7 @@ use self::cursor::LedgerHead;
 pub use self::failure::Failure;
 pub use self::leases::extend_during_takeover;
 use self::lookup::Lookup;
+use self::overtaking::Cancellation;
 use self::queue::{Outcome, Progress, Request, RequestQueue, is_retry};
 use self::reporter::Reporter;
 use self::streams::{Commands, Events};
@@ -70,6 +73,10 @@ pub struct Orders {
     session_id: u64,
     /// Whether [`Self::respond`] has work left that needs no further input.
     has_backlog: bool,
+    /// Whether the cluster has delayed a batch since the last [`Self::respond`].
+    is_delayed: bool,
+    /// The orders that the queued requests have cancelled ahead of their turn.
+    cancelled_ahead: HashSet<u64>,
     /// Whether a new order was rejected because the connection's lease has ended.
     has_lost_lease: bool,
     /// Whether a request was rejected without a record in the ledger.
@@ -144,6 +151,8 @@ impl Orders {
             head,
             session_id: if has_tags { keys::session_id(&config.comp_id) } else { 0 },
             has_backlog: false,
+            is_delayed: false,
+            cancelled_ahead: HashSet::new(),
             has_lost_lease: false,
             must_replicate: false,
             in_transit,
@@ -184,7 +193,8 @@ impl Orders {
             Some(failure) => Progress::Decided(0, Outcome::Failure(failure)),
             None => Progress::Decided(self.head, Outcome::Status),
         };
-        let mut request = Request { seq_num: message.seq_num(), message, account_id: 0, order: None, progress };
+        let mut request =
+            Request { seq_num: message.seq_num(), message, account_id: 0, order: None, progress, cancellation: None };
         // A refused retry is translated too, because it must not be reported as failed if it was executed before.
         if !is_query && (refusal.is_none() || is_retry(&request.message)) {
             request.progress = match (self.translate(&mut request).await, refusal) {
@@ -192,6 +202,7 @@ impl Orders {
                 (Ok(_), Some(failure)) => Progress::Refused(failure),
                 (Ok(commands), None) => {
                     let count = commands.len();
+                    request.cancellation = Cancellation::of(&request.message, &commands);
                     self.commands.push(commands).await?;
                     Progress::Submitted(count)
                 }
@@ -206,7 +217,7 @@ impl Orders {
     pub async fn ready(&mut self) -> Result<(), Error> {
         tokio::select! {
             () = tokio::task::yield_now(), if self.has_backlog => {}
-            received = self.commands.receive() => received?,
+            is_delayed = self.commands.receive_or_delay() => self.is_delayed |= is_delayed?,
             received = self.events.receive(), if self.events.records.is_empty() => received?,
         }
         Ok(())
@@ -224,6 +235,12 @@ impl Orders {
             if !self.has_backlog || out.len() >= STEPS_MAX {
                 break;
             }
+        }
+        if self.queue.len() == 0 {
+            self.cancelled_ahead.clear();
+        }
+        if std::mem::take(&mut self.is_delayed) {
+            Box::pin(self.cancel_ahead()).await;
         }
         self.reporter.cache.trim();
         Ok(())

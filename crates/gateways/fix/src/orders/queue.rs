@@ -6,6 +6,7 @@ use counterfoil_client::api;
 
 use super::failure::Failure;
 use super::order::Order;
+use super::overtaking::Cancellation;
 use crate::codec::Message;
 use crate::tags;
 
@@ -44,6 +45,8 @@ pub struct Request {
     /// The order that the request enters or refers to.
     pub order: Option<Order>,
     pub progress: Progress,
+    /// Set if the request only cancels orders, and may therefore overtake other requests.
+    pub cancellation: Option<Cancellation>,
 }
 
 impl Request {

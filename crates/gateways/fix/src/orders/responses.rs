@@ -26,7 +26,8 @@ fn can_have_caused(request: &Message, original: &api::CommandResult) -> bool {
 
 impl Orders {
     /// Decides the outcome of the oldest request. The caller must not have reported the request's events since the
-    /// request arrived, because a command whose events are already reported counts as a duplicate.
+    /// request arrived, because a command whose events are already reported counts as a duplicate. The exception is a
+    /// cancellation that was [sent ahead](super::overtaking).
     pub(super) async fn decide(
         &self,
         request: &Request,
@@ -52,9 +53,12 @@ impl Orders {
             |result: &api::CommandResult| result.position.map_or(result.conflicting_sequence, |it| it.sequence);
         let sequence = results.iter().map(sequence_of).max().unwrap_or(0);
         // A result's `duplicate` flag is unreliable here, because the gateway itself retries after a change of leader.
-        let is_duplicate = sequence <= self.reporter.cursor.reported;
+        let cancellation = request.cancellation.as_ref();
+        let is_duplicate =
+            sequence <= cancellation.and_then(|it| it.sent_after).unwrap_or(self.reporter.cursor.reported);
         let rejection = results.iter().find(|result| result.rejection != 0).map(api::CommandResult::rejection);
-        let count = results.iter().map(|result| u64::from(result.cancelled_count)).sum();
+        let count = results.iter().map(|result| u64::from(result.cancelled_count)).sum::<u64>()
+            + cancellation.map_or(0, |it| it.cancelled);
         let outcome = match rejection {
             Some(rejection) if count > 0 && request.message.msg_type() == "q" => {
                 let executed = results.iter().filter(|result| result.rejection == 0);

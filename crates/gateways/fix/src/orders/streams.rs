@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use counterfoil_client::{Client, ClientError, Session, SessionOptions, api};
+use counterfoil_client::{Answer, Client, ClientError, Session, SessionOptions, api};
 use tokio::sync::mpsc;
 use tokio_util::task::AbortOnDropHandle;
 use tonic::Code;
@@ -55,7 +55,22 @@ impl Commands {
     /// Waits for the results of one batch. This method is cancel safe.
     pub async fn receive(&mut self) -> Result<(), ClientError> {
         let Some(session) = &mut self.session else { return std::future::pending().await };
-        let response = session.receiver.next().await?.ok_or(ClientError::SessionEnded)?;
+        let response = session.receiver.next().await?;
+        self.add_results(response)
+    }
+
+    /// Like [`Self::receive`], but also returns when the cluster delays a batch. Returns whether it did.
+    pub async fn receive_or_delay(&mut self) -> Result<bool, ClientError> {
+        let Some(session) = &mut self.session else { return std::future::pending().await };
+        tokio::select! {
+            biased;
+            response = session.receiver.next() => self.add_results(response?).map(|()| false),
+            () = session.sender.overloaded() => Ok(true),
+        }
+    }
+
+    fn add_results(&mut self, response: Option<Answer>) -> Result<(), ClientError> {
+        let response = response.ok_or(ClientError::SessionEnded)?;
         let size = self.sizes.pop_front().expect("each response belongs to a batch");
         match response.results {
             Ok(results) => self.results.extend(results.into_iter().map(Ok)),
