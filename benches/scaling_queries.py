@@ -103,6 +103,7 @@ CASES: dict[str, Case] = {
     "ListFills": {"account_id": ANN, "market_id": MARKET},
     "ListPositions": after_trade({"account_id": ANN}),
     "ListPositions: by asset": {"account_id": ANN, "by_asset": True},
+    "GetProfit": {"account_id": ANN, "currency_asset_id": EUR},
     "GetTradeReport": lambda node: {"report_id": node.subjects["report"]},
     "ListTradeReports": {"account_id": ANN},
     "ListFeeTiers": {},

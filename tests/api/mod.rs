@@ -64,6 +64,7 @@ mod planning;
 mod pods;
 mod positions;
 mod production;
+mod profit;
 mod queries;
 mod quotes;
 mod readiness;

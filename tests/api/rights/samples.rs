@@ -68,6 +68,7 @@ requests! {
     |_it| GetTrialBalanceRequest {}
     |_it| ListFillsRequest { account_id: ANN }
     |_it| ListPositionsRequest { account_id: ANN }
+    |_it| GetProfitRequest { account_id: ANN, currency_asset_id: USD }
     |it| GetTradeRequest { trade_id: it.trade }
     |it| GetTradeReportRequest { report_id: it.report }
     |_it| ListTradeReportsRequest { account_id: ANN }

@@ -164,6 +164,7 @@ impl Fold {
             assert!(origin.key == command.key() || matches!(record.events[0].body, EventBody::Rejected(_)));
             assert_eq!(origin.fingerprint, command.fingerprint());
             assert_eq!(origin.has_compound_keys, self.level >= 4);
+            assert_eq!(origin.has_level_5_keys, self.level >= 5);
         }
         assert!(!record.events.is_empty(), "a record must have an event");
         self.forget_earlier_use(record);

@@ -53,6 +53,9 @@ pub const AUCTION_KINDS_SINCE: u32 = Rule::TradingDays.since();
 /// The first level that has positions per asset.
 pub const POSITIONS_SINCE: u32 = Rule::Positions.since();
 
+/// The first level whose history has an index of each market's marks.
+pub const PAST_MARKS_SINCE: u32 = Rule::Level5Keys.since();
+
 /// The first level at which an account's type does not make it an issuer.
 pub const SEPARATE_ISSUERS_SINCE: u32 = Rule::SeparateIssuers.since();
 
@@ -180,6 +183,8 @@ pub enum Rule {
     /// A partly filled order that a replace enlarges or reprices gets the current fees, whose maximum must be the same.
     /// Previously it kept all its fees if either schedule had fees per unit or bounds.
     ReplaceKeepsOnlyFeeBounds,
+    /// The records of commands, and reported trades, are marked for the index keys of this level.
+    Level5Keys,
 }
 
 impl Rule {
@@ -239,7 +244,8 @@ impl Rule {
             | Self::NarrowGuards
             | Self::CrossTradesConverted
             | Self::TradesDated
-            | Self::ReplaceKeepsOnlyFeeBounds => 5,
+            | Self::ReplaceKeepsOnlyFeeBounds
+            | Self::Level5Keys => 5,
         }
     }
 }

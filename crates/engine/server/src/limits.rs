@@ -196,6 +196,8 @@ pub const STREAM_MESSAGE_ITEMS_MAX: usize = STREAM_MESSAGE_BYTES_MAX / 64;
 /// The number of journal events after which a list query finishes its current item and ends the page, which may then be
 /// short. It is a few times the size of the largest record that one command can produce.
 pub const LIST_EVENTS_MAX: usize = 400_000;
+/// The maximum number of an account's postings in the period of a profit report.
+pub const PROFIT_POSTINGS_MAX: u64 = 1_000_000;
 /// The maximum number of reads that wait for a permit to use the archive. Each blocks a thread. Further ones are
 /// refused.
 pub const ARCHIVE_QUEUE_MAX: usize = 64;

@@ -73,6 +73,7 @@ pub const RPCS: &[Rpc] = &[
     ("/counterfoil.v1.AccountingService/GetTrialBalance", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.TradingService/ListFills", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.TradingService/ListPositions", Purpose::Read, Kind::Call),
+    ("/counterfoil.v1.TradingService/GetProfit", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.TradingService/GetTrade", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.TradingService/GetTradeReport", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.TradingService/ListTradeReports", Purpose::Read, Kind::Call),

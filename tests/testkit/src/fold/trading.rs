@@ -212,6 +212,7 @@ impl Fold {
             sell_order,
             taker_side,
             is_indexed: false,
+            is_listed_by_market: false,
         };
         self.venue.trades.insert(id, settled);
     }

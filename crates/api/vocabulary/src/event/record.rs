@@ -4,7 +4,7 @@
 //! term, index, time, origin, sequence, count of events
 //! per event: its body, count of postings, the postings
 //! origin: 0; or 1, scope, id (16, big-endian), account, fingerprint (8); or 2, the same fields, caller
-//!         from feature level 4, the tags 1 and 2 are 5 and 6
+//!         the tags 1 and 2 are 5 and 6 at feature level 4, and 13 and 14 from level 5
 //! ```
 //!
 //! All other fields use the [dense](crate::codec::dense) encoding, because the journal stores records permanently.
@@ -46,6 +46,17 @@ pub struct Origin {
     /// Whether the index also lists the record under its compound keys, such as account and market. `false` below feature
     /// level 4, because a stored record's index entries must never change.
     pub has_compound_keys: bool,
+    /// Likewise, whether the index lists the record under the keys that feature level 5 added.
+    pub has_level_5_keys: bool,
+}
+
+impl Origin {
+    /// Creates the origin of a record that the index lists only under the keys of the first feature levels.
+    #[must_use]
+    #[inline]
+    pub const fn new(key: CommandKey, fingerprint: u64, by: PrincipalId) -> Self {
+        Self { key, fingerprint, by, has_compound_keys: false, has_level_5_keys: false }
+    }
 }
 
 /// The tag that precedes an origin: no origin, an anonymous origin, or an origin followed by its caller.
@@ -54,10 +65,12 @@ const ORIGIN: u8 = 1;
 const ORIGIN_BY: u8 = 2;
 /// The bit of the tag that stores [`Origin::has_compound_keys`].
 const COMPOUND_KEYS: u8 = 4;
+/// The bit of the tag that stores [`Origin::has_level_5_keys`].
+const LEVEL_5_KEYS: u8 = 8;
 
 fn put_origin<O: Output>(origin: Option<Origin>, out: &mut O) {
     let Some(origin) = origin else { return out.put(&[NO_ORIGIN]) };
-    let flags = if origin.has_compound_keys { COMPOUND_KEYS } else { 0 };
+    let flags = u8::from(origin.has_compound_keys) * COMPOUND_KEYS + u8::from(origin.has_level_5_keys) * LEVEL_5_KEYS;
     if origin.by == PrincipalId(0) {
         out.put(&[ORIGIN | flags]);
         origin.encode(out);
@@ -70,7 +83,7 @@ fn put_origin<O: Output>(origin: Option<Origin>, out: &mut O) {
 
 fn take_origin<I: Input>(input: &mut I) -> Result<Option<Origin>, DecodeError> {
     let tag = u8::decode(input)?;
-    let has_caller = match tag & !COMPOUND_KEYS {
+    let has_caller = match tag & !(COMPOUND_KEYS | LEVEL_5_KEYS) {
         _ if tag == NO_ORIGIN => return Ok(None),
         ORIGIN => false,
         ORIGIN_BY => true,
@@ -78,7 +91,8 @@ fn take_origin<I: Input>(input: &mut I) -> Result<Option<Origin>, DecodeError> {
     };
     let origin = Origin::decode(input)?;
     let by = if has_caller { PrincipalId::decode(input)? } else { PrincipalId(0) };
-    Ok(Some(Origin { by, has_compound_keys: tag & COMPOUND_KEYS != 0, ..origin }))
+    let (has_compound_keys, has_level_5_keys) = (tag & COMPOUND_KEYS != 0, tag & LEVEL_5_KEYS != 0);
+    Ok(Some(Origin { by, has_compound_keys, has_level_5_keys, ..origin }))
 }
 
 impl Encode for Origin {
@@ -99,7 +113,7 @@ impl Decode for Origin {
         let id = CommandId(u128::from_be_bytes(<[u8; 16]>::decode(input)?));
         let account = AccountId::decode(input)?;
         let fingerprint = u64::from_le_bytes(<[u8; 8]>::decode(input)?);
-        Ok(Self { key: CommandKey { scope, account, id }, fingerprint, by: PrincipalId(0), has_compound_keys: false })
+        Ok(Self::new(CommandKey { scope, account, id }, fingerprint, PrincipalId(0)))
     }
 }
 
@@ -393,12 +407,7 @@ mod tests {
         Record {
             sequence: Sequence(98_765_432),
             stamp: Stamp { term: Term(3), index: LogIndex(123_456), time: Timestamp(1_764_400_000_123_456_789) },
-            origin: Some(Origin {
-                key,
-                fingerprint: 0x0123_4567_89ab_cdef,
-                by: PrincipalId(0),
-                has_compound_keys: false,
-            }),
+            origin: Some(Origin::new(key, 0x0123_4567_89ab_cdef, PrincipalId(0))),
             events: vec![Event { body: EventBody::Transferred(Transferred { id, transfer }), postings_end: 2 }],
             postings: vec![posting(debit, -250, -1_000_250), posting(credit, 250, 2_000_250)],
         }
@@ -417,8 +426,14 @@ mod tests {
         }
         assert_eq!(Record::from_bytes(&[&bytes[..], &[0]].concat()), Err(DecodeError::TrailingBytes(1)));
         assert_eq!(Record::from_bytes(&bytes).as_ref(), Ok(&record));
-        for (by, has_compound_keys) in [(300, false), (300, true), (0, true)] {
-            let origin = record.origin.map(|origin| Origin { by: PrincipalId(by), has_compound_keys, ..origin });
+        for (by, level) in [(300, 3), (300, 4), (0, 4), (300, 5), (0, 5)] {
+            let (has_compound_keys, has_level_5_keys) = (level >= 4, level >= 5);
+            let origin = record.origin.map(|origin| Origin {
+                by: PrincipalId(by),
+                has_compound_keys,
+                has_level_5_keys,
+                ..origin
+            });
             let changed = Record { origin, ..record.clone() };
             assert_eq!(Record::from_bytes(&changed.view().to_bytes()), Ok(changed));
         }

@@ -45,6 +45,7 @@ impl SettledTrade {
             sell_order,
             taker_side: Some(trade.taker_side),
             is_indexed: false,
+            is_listed_by_market: false,
         })
     }
 

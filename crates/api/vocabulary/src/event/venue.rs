@@ -211,6 +211,8 @@ record! {
     optional {
         /// Whether this is a reported trade or a correction from feature level 4, which the index lists by account and market.
         8 => pub is_indexed: bool,
+        /// Whether this is a reported trade or its correction from feature level 5, which the index lists by market.
+        9 => pub is_listed_by_market: bool,
     }
 }
 

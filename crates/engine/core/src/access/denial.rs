@@ -183,8 +183,7 @@ mod tests {
     #[test]
     fn no_fingerprint_leads_to_another_callers_private_key() {
         let key = CommandKey { scope: Scope::Transfer, account: AccountId(0), id: CommandId(1) };
-        let key_of =
-            |by, fingerprint| private_key(&Origin { key, fingerprint, by: PrincipalId(by), has_compound_keys: true });
+        let key_of = |by, fingerprint| private_key(&Origin::new(key, fingerprint, PrincipalId(by)));
         for bit in 0..u64::BITS {
             assert_ne!(key_of(2, 0), key_of(3, 1 << bit), "bit {bit}");
         }

@@ -65,6 +65,8 @@ tagged! {
         22 => KeptOnDisconnect(OrderId),
         /// The minimum notional of a market's orders.
         23 => NotionalMin(MarketId),
+        /// A market's prices when the ledger was raised to feature level 5.
+        24 => EarlierPrices(MarketId),
     }
 }
 

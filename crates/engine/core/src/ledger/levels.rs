@@ -22,6 +22,7 @@ impl Ledger {
             }
             if (from + 1..=to).contains(&Rule::CrossTradesConverted.since()) {
                 self.begin_cross_trades();
+                self.store_earlier_prices();
             }
             if (from + 1..=to).contains(&Rule::HoldsAgeFromChange.since()) {
                 self.begin_early_refunds();

@@ -164,7 +164,8 @@ impl Ledger {
 
     #[inline]
     fn origin_of(&self, command: &Command, fingerprint: u64, by: PrincipalId) -> Origin {
-        Origin { key: command.key(), fingerprint, by, has_compound_keys: self.has(Rule::CompoundKeys) }
+        let (has_compound_keys, has_level_5_keys) = (self.has(Rule::CompoundKeys), self.has(Rule::Level5Keys));
+        Origin { key: command.key(), fingerprint, by, has_compound_keys, has_level_5_keys }
     }
 
     fn apply_command(&mut self, command: &Command, origin: Origin, cx: &mut Context<'_>) {

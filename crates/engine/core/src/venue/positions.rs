@@ -15,6 +15,7 @@ use super::average_cost::{FINE_UNIT, FinePrice, scaled, value};
 use super::cross_trades::Effect;
 use super::earlier_trades::EarlierTrades;
 use super::hooks::VenueHooks;
+use super::mark_sources::EarlierPrices;
 use super::markets::{MarketEntry, ReportedPrice};
 use super::opening::{Holding, Opening};
 use super::position_changes::{AssetChange, AssetStep, TradeRevision};
@@ -43,6 +44,8 @@ pub struct Positions {
     pub(super) upgraded_at: Option<Sequence>,
     /// The last event before cross trades were converted, if the ledger had markets by then.
     pub(super) unconverted_through: Option<Sequence>,
+    /// The prices at that event, of the listed markets that had one.
+    pub(super) earlier_prices: BTreeMap<MarketId, EarlierPrices>,
 }
 
 #[derive(Debug, Default)]
@@ -89,8 +92,11 @@ impl Deal {
 impl MarketEntry {
     /// Returns the price at which positions are valued: the reference price, or else that of the newest reported trade.
     pub(super) fn mark(&self) -> Option<Price> {
-        let reported = self.reported.last().filter(|report| **report != FORGOTTEN_REPORTS);
-        self.reference_price().or(reported.map(|report| report.price))
+        self.reference_price().or(self.reported_price())
+    }
+
+    pub(super) fn reported_price(&self) -> Option<Price> {
+        self.reported.last().filter(|report| **report != FORGOTTEN_REPORTS).map(|report| report.price)
     }
 
     fn has_trades(&self) -> bool {

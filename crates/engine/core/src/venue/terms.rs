@@ -140,6 +140,10 @@ impl<P: VenueHooks> LedgerOf<P> {
                 let slot = market_slot(market)?;
                 self.venue.markets[slot].reported = read_value(bytes)?;
             }
+            TermsKey::EarlierPrices(market) => {
+                market_slot(market)?;
+                self.venue.positions.earlier_prices.insert(market, read_value(bytes)?);
+            }
             TermsKey::UpgradedTo(POSITIONS_SINCE) => self.venue.positions.upgraded_at = Some(read_value(bytes)?),
             TermsKey::UpgradedTo(_) => self.venue.positions.unconverted_through = Some(read_value(bytes)?),
             TermsKey::Opening(asset) => {

@@ -84,6 +84,7 @@ required_permission! {
 
     ListFillsRequest { |it| account(it.account_id, Permission::AnyRole) }
     ListPositionsRequest { |it| account(it.account_id, Permission::AnyRole) }
+    GetProfitRequest { |it| account(it.account_id, Permission::AnyRole) }
     GetTradeRequest { |_| Permission::AnyRole }
     GetTradeReportRequest { |_| Permission::AnyRole }
     ListTradeReportsRequest { |it| account(it.account_id, Permission::TO_READ_ALL) }

@@ -16,6 +16,7 @@ mod orders;
 mod positions;
 mod postings;
 mod production;
+mod profit;
 mod readable;
 mod reference;
 mod revisions;

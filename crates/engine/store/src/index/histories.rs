@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use super::digests::{LotDigest, TextDigest, TransferTag};
 use super::key::{HistoryKey, POSTINGS_APART};
-use counterfoil_core::command::{Annotations, LotResolution};
+use counterfoil_core::command::{Annotations, DelistMarket, LotResolution, SetReferencePrice};
 use counterfoil_core::event::{EventBody, Posting, RecordView, SettledTrade, StockValued};
 use counterfoil_core::types::{AccountId, Day, MarketId, Metadata, PrincipalId, Sequence};
 
@@ -113,12 +113,24 @@ pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey,
                     });
                 }
                 for_each_side(trade, HistoryKey::TradesIn, HistoryKey::TradesOf, |key| note(key, sequence));
+                if trade.is_listed_by_market {
+                    note(HistoryKey::ReportedTradesIn(trade.terms.market), sequence);
+                }
             }
             EventBody::TradeCancelled(it) => {
                 for_each_side(&it.trade, HistoryKey::TradesIn, HistoryKey::TradesOf, |key| note(key, sequence));
                 for_each_side(&it.trade, HistoryKey::CancellationsIn, HistoryKey::CancellationsOf, |key| {
                     note(key, sequence)
                 });
+                if it.trade.is_listed_by_market {
+                    note(HistoryKey::ReportedTradesIn(it.trade.terms.market), sequence);
+                }
+            }
+            EventBody::ReferencePriceSet(SetReferencePrice { market, .. })
+            | EventBody::MarketDelisted(DelistMarket { market, .. })
+                if record.origin.is_some_and(|origin| origin.has_level_5_keys) =>
+            {
+                note(HistoryKey::ReferencePricesOf(*market), sequence);
             }
             EventBody::TradingHoursSet(it) if it.calendar.as_ref().is_some_and(|it| !it.offsets.is_empty()) => {
                 note(HistoryKey::CalendarsOf(it.market), sequence);

@@ -92,6 +92,10 @@ pub enum HistoryKey {
     TransactionsDated(Day),
     /// The union of [`Self::TransactionsDated`] over the block of days with this number.
     TransactionsDatedIn(i32),
+    /// The events that set a market's reference price or delisted it, from feature level 5.
+    ReferencePricesOf(MarketId),
+    /// The trades that were reported in a market from feature level 5, and their cancellations and corrections.
+    ReportedTradesIn(MarketId),
 }
 
 impl HistoryKey {

@@ -159,6 +159,8 @@ impl From<HistoryKey> for KeyBytes {
             HistoryKey::DescriptionsOf(account) => Self::new(45).with(&account.0.to_be_bytes()),
             HistoryKey::TradedDayBefore(account) => Self::new(46).with(&account.unwrap_or_default().0.to_be_bytes()),
             HistoryKey::TradedDayAfter(account) => Self::new(47).with(&account.unwrap_or_default().0.to_be_bytes()),
+            HistoryKey::ReferencePricesOf(market) => Self::new(48).with(&market.0.to_be_bytes()),
+            HistoryKey::ReportedTradesIn(market) => Self::new(49).with(&market.0.to_be_bytes()),
             HistoryKey::Lot(asset, number) => Self::new(17).with(&asset.0.to_be_bytes()).with(&number.0.to_be_bytes()),
         }
     }

@@ -168,7 +168,7 @@ mod tests {
         let record = Record {
             sequence: Sequence(1),
             stamp: Stamp { term: Term(1), index: LogIndex(1), time: Timestamp(1) },
-            origin: Some(Origin { key, fingerprint: 3, by: PrincipalId(2), has_compound_keys: false }),
+            origin: Some(Origin::new(key, 3, PrincipalId(2))),
             events: vec![Event { body: EventBody::Annotated(Box::new(annotations)), postings_end: 0 }],
             postings: Vec::new(),
         };

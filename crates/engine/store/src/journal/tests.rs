@@ -55,6 +55,7 @@ pub(super) fn record(sequence: u64) -> Record {
             fingerprint: sequence,
             by: PrincipalId(0),
             has_compound_keys: false,
+            has_level_5_keys: false,
         }),
         events,
         postings,

@@ -196,6 +196,7 @@ impl<P: VenueHooks> LedgerOf<P> {
             sell_order: OrderId(0),
             taker_side: None,
             is_indexed: self.has(Rule::CompoundKeys),
+            is_listed_by_market: self.has(Rule::Level5Keys),
         };
         self.emit(EventBody::TradeSettled(Box::new(trade)), cx);
         self.emit(EventBody::TradeReported(Box::new(TradeReport { state: ReportState::Settled, ..*report })), cx);

@@ -253,7 +253,8 @@ impl Model {
     fn settle_report(&mut self, report: Sequence, events: &mut Vec<EventBody>) {
         let settled = TradeReport { state: ReportState::Settled, ..self.reports.remove(&report).expect("it is open") };
         let terms = settled.terms;
-        let trade = SettledTrade { report, is_indexed: self.level >= 4, ..self.new_trade(terms, events) };
+        let (is_indexed, is_listed_by_market) = (self.level >= 4, self.level >= 5);
+        let trade = SettledTrade { report, is_indexed, is_listed_by_market, ..self.new_trade(terms, events) };
         self.trades.push(trade);
         // Each side pays from its reservation.
         let mut changes = self.settlement(&terms);
@@ -279,6 +280,7 @@ impl Model {
             sell_order: OrderId(0),
             taker_side: None,
             is_indexed: false,
+            is_listed_by_market: false,
         }
     }
 

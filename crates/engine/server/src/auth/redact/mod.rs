@@ -71,7 +71,7 @@ no_redaction! {
     StreamBookResponse GetStatisticsResponse StreamStatisticsResponse ListCandlesResponse StreamCandlesResponse
     GetCallerResponse ListPrincipalsResponse ListTransfersResponse ListHoldsResponse GetAncestryResponse
     ListFillsResponse ListPositionsResponse ListFeeTiersResponse GetFeeRatesResponse GetCancelTimersResponse
-    GetQuotesResponse
+    GetQuotesResponse GetProfitResponse
     GetGatewaySessionResponse GetAccountResponse StreamExecutionsResponse
 }
 

@@ -53,6 +53,7 @@ fn record(number: u64) -> Record {
             fingerprint: number * 3,
             by: PrincipalId(0),
             has_compound_keys: false,
+            has_level_5_keys: false,
         }),
         events: vec![Event { body, postings_end: 2 }],
         postings: vec![posting(debit), posting(AccountId(9))],
