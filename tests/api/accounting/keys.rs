@@ -70,6 +70,40 @@ async fn transfers_postings_and_results_report_their_keys() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_key_of_16_bytes_is_recorded_from_level_5_and_retried_across_the_upgrade() {
+    let mut cluster = TestCluster::start_with(1, |config| config.raft.level_known = 4).await;
+    set_up(cluster.only()).await;
+    let gift = |key: &'static str, amount| keyed(key, Body::Transfer(transfer(ANN, BOB, USD, amount)));
+    let old = cluster.only().accept(gift("order-2024-10000", 1)).await;
+    cluster.upgrade().await;
+    let node = cluster.only();
+    node.wait_until_serving().await;
+    let new = node.accept(gift("order-2024-10001", 1)).await;
+    let binary = node.accept(command(Body::Transfer(transfer(ANN, BOB, USD, 1)))).await;
+    for key in ["order-2024-10000", "order-2024-10001"] {
+        let retried = node.send(gift(key, 1)).await;
+        assert_eq!((retried.duplicate, retried.rejection, retried.key.as_str()), (true, 0, key));
+        assert_eq!(node.send(gift(key, 2)).await.rejection(), pb::Rejection::IdReused);
+    }
+    for (result, stored) in [(old, None), (new, Some("order-2024-10001")), (binary, None)] {
+        let from_sequence = result.position.expect("a position").sequence;
+        let watch = node.events().watch(pb::WatchRequest { from_sequence, filter: None }).await;
+        let (mut watch, mut records) = (watch.expect("a stream").into_inner(), Vec::new());
+        while records.is_empty() {
+            let message = tokio::time::timeout(TIMEOUT, watch.message()).await.expect("a record in time");
+            records.extend(message.expect("no error").expect("a message").records);
+        }
+        let annotated = records[0].events.iter().find_map(|event| match &event.body {
+            Some(pb::event::Body::Annotated(it)) => Some(it.key.as_str()),
+            _ => None,
+        });
+        assert_eq!(annotated, stored);
+        assert_eq!(counterfoil::proto::keys::record_key(&records[0]), result.key);
+    }
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn cancel_on_disconnect_is_renewed_after_a_command_with_a_text_key() {
     use futures::StreamExt as _;
     let cluster = TestCluster::exchange().await;

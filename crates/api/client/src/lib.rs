@@ -107,6 +107,7 @@ pub use calls::Client;
 pub use combiner::Combiner;
 pub use connect::{ClientOptions, ConnectionOptions, DEFAULT_ENDPOINTS};
 pub use counterfoil_proto::api_level::{ApiLevel, InvalidApiLevel};
+pub use counterfoil_proto::keys::record_key;
 pub use counterfoil_proto::rpc::{ApiRequest, PagedRequest, UnaryRequest};
 pub use counterfoil_proto::time_zones;
 pub use counterfoil_proto::v1 as api;

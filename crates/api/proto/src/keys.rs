@@ -3,17 +3,23 @@
 //! Wherever a request has a command id, it may have a text key instead. The ledger knows only 128-bit ids, so a key is
 //! hashed with BLAKE3, and stored with its command so that it can be returned as given. The key is also part of the
 //! command's fingerprint: if two keys ever had the same hash, the second would be rejected, not mistaken for a retry.
+//!
+//! A key of exactly 16 bytes is its own id. It is stored from feature level 5, and is not part of the fingerprint.
 
 use bytes::Bytes;
 
 use crate::invalid::{Invalid, Reason};
-use counterfoil_vocabulary::command::Annotations;
+use crate::v1 as pb;
+use counterfoil_vocabulary::command::{Annotations, Command};
 use counterfoil_vocabulary::event::RecordView;
 pub use counterfoil_vocabulary::rules::SESSIONS_SINCE;
 use counterfoil_vocabulary::types::{CommandId, TextKey};
 
 /// The length of a binary id. A text key of this length is its own id.
 const ID_BYTES: usize = size_of::<CommandId>();
+
+/// The feature level from which every command stores a text key that is its own id.
+pub const ALL_KEYS_STORED_SINCE: u32 = 5;
 
 /// The maximum length of a text key.
 pub const TEXT_KEY_BYTES_MAX: usize = TextKey::LEN_MAX;
@@ -127,11 +133,30 @@ pub fn id_of(given: &[u8]) -> CommandId {
 }
 
 /// Returns the text key to store with a command, given the valid binary id or text key that the client sent. Returns
-/// `None` for 16 bytes, which are stored as the id itself.
+/// `None` for 16 bytes, which [`store_id_as_key`] handles.
 #[inline]
 #[must_use]
 pub fn stored_key(given: &[u8]) -> Option<TextKey> {
     if given.len() == ID_BYTES { None } else { TextKey::new(std::str::from_utf8(given).ok()?) }
+}
+
+/// Stores the text key of a command whose key is its own id, and does nothing for any other command. The fingerprint does
+/// not change, because the first attempt of a retried command may have been recorded without the key.
+#[inline]
+pub fn store_id_as_key(command: &mut Command, given: &[u8]) {
+    if given.len() == ID_BYTES
+        && let Some(text) = as_text(given)
+    {
+        store_key_outside_fingerprint(command, text);
+    }
+}
+
+#[cold]
+fn store_key_outside_fingerprint(command: &mut Command, text: &str) {
+    let fingerprint = command.fingerprint();
+    let annotations = command.annotations.get_or_insert_default();
+    annotations.request_hash = Some(fingerprint);
+    annotations.key = TextKey::new(text);
 }
 
 /// Returns a binary id or text key as text. Sixteen bytes count as text if they are UTF-8 and have no control
@@ -152,16 +177,45 @@ pub fn given(id: CommandId, annotations: Option<&Annotations>) -> Bytes {
 }
 
 /// Returns the text key of a record's command. It is empty if the command had a binary id. The record of a rejected
-/// command stores no key.
+/// command stores no key. In such a record, and below [`ALL_KEYS_STORED_SINCE`], a key of 16 bytes is read from the id.
 #[must_use]
 pub fn key_of(record: RecordView<'_>) -> String {
     let given = record.origin.map(|origin| given(origin.key.id, record.annotations())).unwrap_or_default();
     as_text(&given).unwrap_or_default().to_owned()
 }
 
+/// Returns the text key of the command of a record from `Watch`, or an empty text if it has none. A key of 16 bytes is
+/// read from the id if the record does not store it, as is the case below feature level 5.
+#[must_use]
+pub fn record_key(record: &pb::Record) -> &str {
+    let stored = record.events.iter().rev().find_map(|event| match &event.body {
+        Some(pb::event::Body::Annotated(annotations)) => Some(annotations.key.as_str()),
+        _ => None,
+    });
+    stored.filter(|key| !key.is_empty()).or_else(|| as_text(&record.command_id)).unwrap_or_default()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+    use counterfoil_vocabulary::command::{Body, VoidPending};
+
+    #[test]
+    fn storing_a_key_of_16_bytes_keeps_the_fingerprint_and_ignores_binary_ids() {
+        let sent = |given: &[u8]| Command::new(id_of(given), Body::VoidPending(VoidPending { transfer: CommandId(1) }));
+        let admitted = |given: &[u8]| {
+            let mut command = sent(given);
+            store_id_as_key(&mut command, given);
+            command
+        };
+        let key = "order-2024-10000";
+        let command = admitted(key.as_bytes());
+        assert_eq!(command.fingerprint(), sent(key.as_bytes()).fingerprint());
+        assert_eq!(command.annotations.and_then(|it| it.key), TextKey::new(key));
+        for id in [CommandId(7), CommandId(u128::MAX), generated_id(id_of(key.as_bytes()).0)] {
+            assert_eq!(admitted(&id.0.to_be_bytes()), sent(&id.0.to_be_bytes()));
+        }
+    }
 
     #[test]
     fn text_keys_have_distinct_permanent_ids() {

@@ -16,10 +16,10 @@ use counterfoil_core::command::{Body, OrderRef, OrderTerm, Scope, SetAccess};
 use counterfoil_core::event::Right;
 use counterfoil_core::history::Original;
 use counterfoil_core::rules::{RUNNING_CALENDARS_SINCE, SEPARATE_ISSUERS_SINCE};
-use counterfoil_core::types::{AccountId, AssetKind, LeaseId, Over, OwnerId, PrincipalId, Role, TextKey, Timestamp};
+use counterfoil_core::types::{AccountId, AssetKind, LeaseId, Over, OwnerId, PrincipalId, Role, Timestamp};
 use counterfoil_proto::convert::command::command;
 use counterfoil_proto::convert::{Invalid, Reason, lifetime};
-use counterfoil_proto::keys::{as_text, is_session_id};
+use counterfoil_proto::keys::{ALL_KEYS_STORED_SINCE, is_session_id, store_id_as_key};
 use counterfoil_proto::text::hidden_characters;
 use counterfoil_proto::v1 as pb;
 
@@ -268,7 +268,11 @@ impl<'a, N: Fn() -> Option<Timestamp>> BatchBuilder<'a, N> {
         check_link(&command, position, self.is_in_chain).map_err(locate)?;
         self.is_in_chain = command.linked;
         if let Some(owner) = additions.owner {
-            fence(&mut command, owner, &wire.id);
+            command.fence(owner);
+        }
+        // A gateway key requires a stored text key at every level.
+        if self.level >= ALL_KEYS_STORED_SINCE || additions.owner.is_some() {
+            store_id_as_key(&mut command, &wire.id);
         }
         check(&command, self.level, caller)?;
         if let Some(lease) = additions.lease {
@@ -303,16 +307,6 @@ fn check_link(command: &Command, position: Position, is_in_chain: bool) -> Resul
         Position::Only => "must not be set: there is no next command",
     };
     Err(Invalid::not_allowed("linked", message))
-}
-
-/// Makes a command conditional on a gateway session's owner. `id` is the command's id as the client sent it.
-fn fence(command: &mut Command, owner: OwnerId, id: &[u8]) {
-    command.fence(owner);
-    // A gateway key requires a stored text key, even if the text is its own id.
-    let key = &mut command.annotations.get_or_insert_default().key;
-    if key.is_none() {
-        *key = as_text(id).and_then(TextKey::new);
-    }
 }
 
 /// Converts a command. `now` returns cluster time, and `locate` adds the command's path to an error.

@@ -14,9 +14,7 @@ use counterfoil_core::event::{Effects, Record, RecordView};
 use counterfoil_core::history::Original;
 use counterfoil_core::reply::Summary;
 use counterfoil_core::rules::SEPARATE_ISSUERS_SINCE;
-use counterfoil_core::types::{
-    AccountId, LeaseId, LogIndex, OrderId, PrincipalId, Sequence, Stamp, Term, TextKey, Timestamp,
-};
+use counterfoil_core::types::{AccountId, LeaseId, LogIndex, OrderId, PrincipalId, Sequence, Stamp, Term, Timestamp};
 use counterfoil_core::{History as _, Ledger, MemoryHistory, Rejection};
 use counterfoil_proto::convert;
 
@@ -292,11 +290,11 @@ fn command(
     if let Body::CancelSessionAfter(set) = &mut command.body {
         set.held = timer_set(record).is_some_and(|set| set.held);
     }
-    // A gateway's command records even a text key that is its own id.
+    // The record shows whether the leader stored a text key that is its own id.
     if let Some(api::event::Body::Annotated(recorded)) = record.events.last().and_then(|event| event.body.as_ref())
         && recorded.key.as_bytes() == &record.command_id[..]
     {
-        command.annotations.get_or_insert_default().key = TextKey::new(&recorded.key);
+        convert::keys::store_id_as_key(&mut command, &record.command_id);
     }
     Ok(Some(command))
 }

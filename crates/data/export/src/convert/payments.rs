@@ -2,6 +2,7 @@
 
 use counterfoil_client::api::event::Body;
 use counterfoil_client::api::{self, LegChange};
+use counterfoil_client::record_key;
 
 use super::text::{ShortText, json, optional};
 use super::{Converter, decimal, timestamp, unless_zero};
@@ -13,6 +14,8 @@ use crate::schema::Table;
 #[derive(Default)]
 pub struct Command<'a> {
     pub annotations: Option<&'a api::Annotations>,
+    /// The text key; empty for a binary id.
+    key: &'a str,
     /// The annotations' metadata, if there is any.
     metadata: Option<String>,
     /// The transaction that the command reverses; otherwise empty.
@@ -21,7 +24,7 @@ pub struct Command<'a> {
 
 impl<'a> Command<'a> {
     pub fn of(record: &'a api::Record) -> Self {
-        let mut command = Self::default();
+        let mut command = Self { key: record_key(record), ..Self::default() };
         for body in record.events.iter().filter_map(|event| event.body.as_ref()) {
             match body {
                 Body::Annotated(it) => {
@@ -94,7 +97,7 @@ impl Converter<'_> {
             date,
             unless_zero(leg.expires_at, timestamp),
             reverses.optional(),
-            command.annotations.map_or(Null, |it| optional(&it.key)),
+            optional(command.key),
             command.annotations.map_or(Null, |it| optional(&it.memo)),
             command.annotations.map_or(Null, |it| optional(&it.reference)),
             command.metadata.as_deref().map_or(Null, Json),

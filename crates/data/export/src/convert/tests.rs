@@ -118,6 +118,21 @@ fn a_reversal_has_its_original_and_its_annotations() {
 }
 
 #[test]
+fn a_key_of_16_bytes_is_exported_from_a_record_that_does_not_store_it() {
+    let leg = api::LegChanged { debit_account_id: 2, credit_account_id: 1, asset_id: USD, ..Default::default() };
+    let leg = api::LegChanged { transaction_id: vec![1].into(), change: api::LegChange::Posted.into(), ..leg };
+    let mut records = record(vec![(Body::LegChanged(leg), Vec::new())]);
+    let column = Table::Transactions.columns().iter().position(|it| it.name == "command_key").unwrap();
+    let cursor = Cursor { schema_version: SCHEMA_VERSION, ..Cursor::default() };
+    for (id, expected) in [(*b"order-2024-10000", Some("order-2024-10000")), ([7; 16], None)] {
+        records[0].command_id = id.to_vec().into();
+        let batch = convert(&catalog(), &records, &cursor).unwrap();
+        let value = batch.tables[Table::Transactions as usize].value(0, column);
+        assert_eq!(if let Value::Text(key) = value { Some(key) } else { None }, expected);
+    }
+}
+
+#[test]
 fn the_end_of_a_pending_transfer_has_the_accounts_of_its_postings() {
     let posted = Body::PendingPosted(api::PendingPosted { transfer_id: vec![1].into(), amount: 30 });
     let expired = Body::PendingExpired(api::PendingEnded { transfer_id: vec![2].into(), amount: 40 });

@@ -8,9 +8,8 @@
 use std::borrow::Cow;
 
 use bytes::Bytes;
-use counterfoil_client::api::{self, event::Body};
 use counterfoil_client::derived_id;
-use counterfoil_proto::keys::{TEXT_KEY_BYTES_MAX, as_text};
+use counterfoil_proto::keys::TEXT_KEY_BYTES_MAX;
 
 /// The maximum length of a ClOrdID, in the session's encoding.
 pub const CL_ORD_ID_BYTES_MAX: usize = 64;
@@ -76,16 +75,6 @@ pub fn day_of(key: &str) -> u32 {
     Key::parse(key).map_or(0, |key| key.day)
 }
 
-/// Returns the text key of a record's command; empty if it has none.
-pub fn of_record(record: &api::Record) -> &str {
-    let annotated = record.events.iter().find_map(|event| match &event.body {
-        Some(Body::Annotated(annotations)) => Some(annotations.key.as_str()),
-        _ => None,
-    });
-    // A key of exactly 16 bytes is its own id, and has no annotation.
-    annotated.filter(|key| !key.is_empty()).or_else(|| as_text(&record.command_id)).unwrap_or_default()
-}
-
 /// Returns the number that tags a session's orders, and is the id of its lease: between 1 and 2^63.
 pub fn session_id(comp_id: &str) -> u64 {
     (derived_id(&[b"fix", comp_id.as_bytes()]).0 as u64 >> 1).max(1)
@@ -94,6 +83,7 @@ pub fn session_id(comp_id: &str) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use counterfoil_proto::keys::as_text;
 
     #[test]
     fn the_longest_latin_1_cl_ord_id_fits_in_a_key() {

@@ -175,7 +175,7 @@ impl Reporter {
         request: Option<&Request>,
         out: &mut Vec<Body>,
     ) -> Result<(), Error> {
-        let (key, time) = (keys::of_record(record), Timestamp(record.time));
+        let (key, time) = (counterfoil_client::record_key(record), Timestamp(record.time));
         let is_quote = record.events.iter().any(|event| matches!(event.body, Some(Event::QuotesSet(_))));
         // A request from an earlier connection gets no acknowledgement, so it needs the reports.
         let is_acknowledged = is_quote
