@@ -2,6 +2,7 @@
 
 mod accounting;
 pub mod client;
+mod idempotency;
 mod input;
 pub mod origins;
 mod streams;

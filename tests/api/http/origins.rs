@@ -79,6 +79,7 @@ async fn only_listed_origins_may_read_and_only_the_api() {
     }
     let (_, headers, _) = web.read(0, from(APP, Method::OPTIONS, EXECUTE)).await;
     let allowed = headers[ACCESS_CONTROL_ALLOW_HEADERS].to_str().expect("text");
+    assert!(allowed.contains("idempotency-key"), "{allowed}");
     for name in ["authorization", "cache-control", "content-type", "last-event-id", "traceparent", "tracestate"] {
         assert!(allowed.contains(name), "{allowed}");
     }

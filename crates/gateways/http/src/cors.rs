@@ -14,6 +14,7 @@ use hyper::{Method as Verb, Request, Response, StatusCode};
 
 use crate::error::HttpError;
 use crate::event_id::LAST_EVENT_ID;
+use crate::idempotency;
 use crate::request::FORWARDED_HEADERS;
 use crate::response::Body;
 use counterfoil_proto::api_level::WARNING_METADATA;
@@ -90,7 +91,8 @@ pub fn preflight() -> Response<Body> {
     headers.insert(ACCESS_CONTROL_ALLOW_METHODS, HeaderValue::from_static("GET, HEAD, POST"));
     headers.insert(ACCESS_CONTROL_MAX_AGE, PREFLIGHT_MAX_AGE.into());
     // EventSource polyfills send Cache-Control. Tracing libraries send `tracestate`, which nodes ignore.
-    let names = format!("cache-control, content-type, tracestate, {LAST_EVENT_ID}, {}", FORWARDED_HEADERS.join(", "));
+    let (key, forwarded) = (idempotency::HEADER_LOWERCASE, FORWARDED_HEADERS.join(", "));
+    let names = format!("cache-control, content-type, tracestate, {LAST_EVENT_ID}, {key}, {forwarded}");
     if let Ok(names) = HeaderValue::from_str(&names) {
         headers.insert(ACCESS_CONTROL_ALLOW_HEADERS, names);
     }

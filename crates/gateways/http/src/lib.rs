@@ -20,6 +20,7 @@ mod event_id;
 #[cfg(any(test, feature = "testing"))]
 pub mod fuzzing;
 mod handler;
+mod idempotency;
 pub mod json;
 mod method;
 mod openapi;

@@ -8,6 +8,7 @@ use prost_reflect::{DynamicMessage, EnumDescriptor, FieldDescriptor, Kind, Messa
 use serde_json::{Map, Value, json};
 
 use crate::decode::{Notation, key_name};
+use crate::idempotency::{self, KeyTarget};
 use crate::json::{PACKAGE, pool};
 use crate::method::{Method, ROOT, methods, request_messages};
 use crate::ticket;
@@ -20,6 +21,9 @@ const API_DESCRIPTION: &str = "Amounts, prices and quantities are integers in th
     .proto files, and may give 16-byte ids in hexadecimal or as UUIDs. A text key goes in the id field's sibling, \
     such as `key` for `id`. Base64 must be canonical, and a field may occur only once. Every GET operation also \
     accepts HEAD.";
+
+const KEY_HEADER_DESCRIPTION: &str = "The text key, in place of `key` or `id` in the body: 1 to 128 printable ASCII \
+    characters, bare or as a quoted string. A key with a comma must be quoted.";
 
 /// Returns the document as JSON.
 pub fn document() -> Bytes {
@@ -78,6 +82,10 @@ fn operations(method: &Method) -> Value {
     let mut post = operation("");
     let body = json!({ "application/json": { "schema": reference(descriptor.input().name()) } });
     post["requestBody"] = json!({ "required": true, "content": body });
+    if matches!(KeyTarget::of(method), Some(KeyTarget::Command | KeyTarget::Operation)) {
+        let header = json!({ "name": idempotency::HEADER, "in": "header", "schema": { "type": "string" } });
+        post["parameters"] = vec![described(header, KEY_HEADER_DESCRIPTION)].into();
+    }
     let mut operations = json!({ "post": post });
     if method.reads() {
         let mut get = operation("get");
@@ -264,6 +272,8 @@ mod tests {
         assert_eq!(order["properties"]["trailRate"]["x-unit"], "MILLIONTHS");
         assert_eq!(order["properties"]["trailRate"]["x-since"], 3);
         assert_eq!(execute["post"]["x-effect"], "WRITES");
+        assert_eq!(execute["post"]["parameters"][0]["name"], "Idempotency-Key");
+        assert!(document["paths"]["/v1/CommandService/Submit"]["post"].get("parameters").is_none());
         assert_eq!(schemas["Side"]["enum"][1], "SIDE_BUY");
         assert!(schemas["Phase"]["description"].as_str().is_some_and(|text| text.contains("FIX tag 340")));
         assert_eq!(order["properties"]["marketId"]["description"], Notation::MarketSymbol.description());

@@ -21,6 +21,7 @@ use tokio::time::timeout;
 use crate::accounts::AccountResolver;
 use crate::decode::{self, Symbols};
 use crate::error::HttpError;
+use crate::idempotency::KeyHeader;
 use crate::method::Method;
 use crate::text::{Budget, Reservation};
 use crate::{Resolver, query};
@@ -81,15 +82,20 @@ impl RequestReader {
     /// Returns an error if the request does not contain a valid message of the RPC.
     pub async fn message(
         &self,
-        method: &Method,
+        method: &'static Method,
         request: Request<Incoming>,
         last: Option<u64>,
         accounts: AccountResolver,
     ) -> Result<Bytes, HttpError> {
         let descriptor = method.descriptor.input();
+        let key = KeyHeader::of(method, request.headers());
         let json = self.json(&descriptor, request).await?;
         let symbols = Symbols { has_ticket: accounts.metadata.contains_key(TICKET_METADATA), ..Symbols::default() };
         let (mut encoded, _) = self.encode(&descriptor, json, symbols, &accounts).await?;
+        if let Some(key) = key {
+            let (bytes, level) = (encoded.len(), admitted_level(&accounts.metadata));
+            encoded = self.budget.work(bytes, move || key.apply(method, encoded, level)).await??;
+        }
         if let (Some(last), Some(from)) = (last, descriptor.get_field_by_name(FROM)) {
             // In protobuf, the last value of a field wins.
             prost::encoding::uint64::encode(from.number(), &last.saturating_add(1), &mut encoded);
