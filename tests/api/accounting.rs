@@ -2,6 +2,7 @@
 
 mod accounts;
 mod keys;
+mod prefixes;
 mod sizes;
 mod transactions;
 

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use super::digests::{LotDigest, TextDigest, TransferTag};
 use super::key::{HistoryKey, POSTINGS_APART};
 use counterfoil_core::command::{Annotations, DelistMarket, LotResolution, SetReferencePrice};
-use counterfoil_core::event::{EventBody, Posting, RecordView, SettledTrade, StockValued};
+use counterfoil_core::event::{EventBody, LegChange, LegChanged, Posting, RecordView, SettledTrade, StockValued};
 use counterfoil_core::types::{AccountId, Day, MarketId, Metadata, PrincipalId, Sequence};
 
 /// Returns whether an event caused by principal `by` belongs in the audit trail. A change to reference data belongs
@@ -63,6 +63,7 @@ fn is_audited(body: &EventBody, by: PrincipalId) -> bool {
 pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey, Sequence)) {
     let by = record.origin.map(|origin| origin.by).unwrap_or_default();
     let has_compound_keys = record.origin.is_some_and(|origin| origin.has_compound_keys);
+    let has_level_5_keys = record.origin.is_some_and(|origin| origin.has_level_5_keys);
     if has_compound_keys && record.bodies().any(|body| matches!(body, EventBody::LegChanged(_))) {
         note(HistoryKey::Transactions, record.sequence);
         let date = record.effective_date();
@@ -128,7 +129,7 @@ pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey,
             }
             EventBody::ReferencePriceSet(SetReferencePrice { market, .. })
             | EventBody::MarketDelisted(DelistMarket { market, .. })
-                if record.origin.is_some_and(|origin| origin.has_level_5_keys) =>
+                if has_level_5_keys =>
             {
                 note(HistoryKey::ReferencePricesOf(*market), sequence);
             }
@@ -150,8 +151,14 @@ pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey,
             EventBody::PendingVoided(ended) | EventBody::PendingExpired(ended) => {
                 note(HistoryKey::EndOf(ended.transfer), sequence);
             }
-            EventBody::LegChanged(leg) if leg.leg == 1 && !leg.change.is_first() => {
-                note(HistoryKey::ChangesOfTransaction(leg.transaction), sequence);
+            EventBody::LegChanged(leg) => {
+                if leg.leg == 1 && !leg.change.is_first() {
+                    note(HistoryKey::ChangesOfTransaction(leg.transaction), sequence);
+                }
+                // A leg that moves an amount has a posting for each side.
+                if has_level_5_keys && postings.len() < 2 {
+                    for_each_unposted_side(leg, postings, |key| note(key, sequence));
+                }
             }
             EventBody::LegReversed(leg) if leg.leg == 1 => {
                 note(HistoryKey::ReversalsOfTransaction(leg.original), sequence);
@@ -204,6 +211,14 @@ fn for_each_compound_key(body: &EventBody, postings: &[Posting], mut note: impl 
         EventBody::OrderAccepted(it) => note(HistoryKey::OrdersIn(it.order.account, it.order.market)),
         EventBody::WorkOrderCreated(it) => note(HistoryKey::WorkOrdersFor(it.order.plant, it.order.product)),
         _ => {}
+    }
+}
+
+/// Calls `note` for each account of a new or captured leg that the event does not post to.
+fn for_each_unposted_side(leg: &LegChanged, postings: &[Posting], note: impl FnMut(HistoryKey)) {
+    if !matches!(leg.change, LegChange::Increased | LegChange::Voided | LegChange::Expired) {
+        let is_unposted = |account: &AccountId| postings.iter().all(|posting| posting.account != *account);
+        [leg.debit, leg.credit].into_iter().filter(is_unposted).map(HistoryKey::UnpostedLegsOf).for_each(note);
     }
 }
 

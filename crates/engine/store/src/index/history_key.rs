@@ -96,6 +96,9 @@ pub enum HistoryKey {
     ReferencePricesOf(MarketId),
     /// The trades that were reported in a market from feature level 5, and their cancellations and corrections.
     ReportedTradesIn(MarketId),
+    /// The events that create or capture a leg of this account without posting to it, from feature level 5: a hold in its
+    /// favour, or an amount of zero. The account's chains of postings lead to all its other legs.
+    UnpostedLegsOf(AccountId),
 }
 
 impl HistoryKey {

@@ -5,6 +5,7 @@ mod holds;
 mod metadata;
 mod names;
 mod period;
+mod prefix;
 mod reports;
 mod search;
 mod statement;

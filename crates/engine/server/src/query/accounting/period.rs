@@ -5,6 +5,7 @@
 
 use std::ops::RangeInclusive;
 
+use super::prefix::PrefixAccounts;
 use crate::errors::ApiError;
 use crate::history::{HistoryReader, Keys, ReadFault};
 use crate::limits::LIST_EVENTS_MAX;
@@ -71,13 +72,14 @@ impl Period {
     }
 
     /// Like [`walk`], for the records up to `last` that can be a transaction or a capture of this period. Adds the
-    /// number of events that it scans to `scanned`, and ends early if that reaches the limit of a list.
+    /// number of events that it scans to `scanned`, and ends early if that reaches the limit of a list. With `accounts`,
+    /// it may skip the records of other accounts.
     pub fn walk(
         self,
         reading: &HistoryReader,
         page: &PageQuery,
-        indexed_after: Sequence,
-        last: Sequence,
+        (indexed_after, last): (Sequence, Sequence),
+        accounts: Option<&PrefixAccounts>,
         scanned: &mut usize,
         mut visit: impl FnMut(Sequence) -> Result<bool, ReadFault>,
     ) -> Result<Option<Cursor>, ReadFault> {
@@ -103,10 +105,13 @@ impl Period {
                 Some(after) if page.descending => first..=last.min(Sequence(after.key.saturating_sub(1))),
                 Some(after) => first.max(Sequence(after.key + 1))..=last,
             };
-            let stop = match keys {
+            let stop = match (keys, accounts) {
                 _ if range.is_empty() => None,
-                Some(keys) => walk(reading, keys, &from_start, range, &mut visit)?,
-                None => walk_journal(reading, range, page.descending, scanned, &mut visit)?,
+                (Some(keys), Some(accounts)) => {
+                    accounts.walk(reading, keys, &from_start, range, scanned, &mut visit)?
+                }
+                (Some(keys), None) => walk(reading, keys, &from_start, range, &mut visit)?,
+                (None, _) => walk_journal(reading, range, page.descending, scanned, &mut visit)?,
             };
             if stop.is_some() {
                 return Ok(stop);
@@ -185,10 +190,11 @@ mod tests {
             PageQuery::of(Some(&pb::Page { descending, ..Default::default() }), "", &[]).expect("a valid page");
         let mut found = Vec::new();
         loop {
-            page.after = period.walk(reading, &page, indexed_after, last, &mut { LIST_EVENTS_MAX }, |sequence| {
-                found.push(sequence);
-                Ok(!found.len().is_multiple_of(50))
-            })?;
+            page.after =
+                period.walk(reading, &page, (indexed_after, last), None, &mut { LIST_EVENTS_MAX }, |sequence| {
+                    found.push(sequence);
+                    Ok(!found.len().is_multiple_of(50))
+                })?;
             if page.after.is_none() {
                 return Ok(found);
             }

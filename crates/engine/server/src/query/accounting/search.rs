@@ -10,6 +10,7 @@ use prost::Message as _;
 
 use super::metadata::MetadataFilter;
 use super::period::Period;
+use super::prefix::PrefixAccounts;
 use super::transactions::{details, leg_changes, reads_leg};
 use crate::auth::authenticate::Caller;
 use crate::auth::redact::Viewer;
@@ -37,6 +38,8 @@ struct Search {
     /// Empty for any reference.
     reference: String,
     metadata: Option<MetadataFilter>,
+    /// The accounts within the name prefix. `None` if there is no prefix, or if it has too many accounts.
+    accounts: Option<PrefixAccounts>,
     viewer: Viewer,
     /// The event after which the index lists all transactions.
     indexed_after: Sequence,
@@ -85,10 +88,15 @@ impl Queries {
         let dates = [&req.from_date, &req.through_date].into_iter().filter(|_| period.is_bounded());
         let filters: Vec<_> = filters.into_iter().chain(dates).map(|text| hash64(text.as_bytes())).collect();
         let page = PageQuery::of(req.page.as_ref(), "transactions", &filters)?;
-        let state_read = self.reads.inspect(consistency, Ledger::level_4_after).await?;
-        let indexed_after = state_read.value;
+        let within = prefix.clone();
+        let find = move |ledger: &Ledger| {
+            (ledger.level_4_after(), within.as_ref().and_then(|prefix| PrefixAccounts::of(ledger, prefix)))
+        };
+        let state_read = self.reads.inspect(consistency, find).await?;
+        let (indexed_after, accounts) = state_read.value;
         let (viewer, last) = (Viewer::of(&caller)?, state_read.sequence);
-        let search = Arc::new(Search { key, period, reference: req.reference, metadata, viewer, indexed_after, last });
+        let search =
+            Arc::new(Search { key, period, reference: req.reference, metadata, accounts, viewer, indexed_after, last });
         let (transactions, next_page_token) = self.search_page(search, prefix.as_ref(), page).await?;
         Ok(pb::ListTransactionsResponse { transactions, next_page_token, position: Some(state_read.position) })
     }
@@ -145,9 +153,11 @@ impl Search {
             Ok(has_room && scanned < PAGE_SIZE_MAX && events.events_read() < LIST_EVENTS_MAX)
         };
         let mut journal_events = 0;
-        let end = match self.key {
-            Some(key) => walk(reading, key, page, Sequence(1)..=self.last, visit)?,
-            None => self.period.walk(reading, page, self.indexed_after, self.last, &mut journal_events, visit)?,
+        let (all, bounds) = (Sequence(1)..=self.last, (self.indexed_after, self.last));
+        let end = match (self.key, self.accounts.as_ref()) {
+            (Some(key), Some(accounts)) => accounts.walk(reading, key.into(), page, all, &mut journal_events, visit)?,
+            (Some(key), None) => walk(reading, key, page, all, visit)?,
+            (None, accounts) => self.period.walk(reading, page, bounds, accounts, &mut journal_events, visit)?,
         };
         Ok(Step { end, events_read: events.events_read() + journal_events, is_partial: reading.is_partial(), ..step })
     }
@@ -161,6 +171,10 @@ impl Search {
         sequence: Sequence,
     ) -> Result<Option<(CommandId, Sequence)>, ReadFault> {
         let record = events.record(sequence)?;
+        // A capture has an event for every leg, so any record that can match names all accounts of its transaction.
+        if self.accounts.as_ref().is_some_and(|accounts| !accounts.has_leg_in(record)) {
+            return Ok(None);
+        }
         let visible = leg_changes(record).find(|leg| reads_leg(&self.viewer, leg));
         let Some(leg) = visible.copied().filter(|_| self.matches(record)) else { return Ok(None) };
         let id = leg.transaction;
