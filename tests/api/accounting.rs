@@ -4,6 +4,7 @@ mod accounts;
 mod keys;
 mod prefixes;
 mod sizes;
+mod sources;
 mod transactions;
 
 use counterfoil::proto::v1 as pb;

@@ -69,7 +69,7 @@ async fn the_user_agent_matters_only_without_a_level_and_then_comes_with_a_warni
     let open =
         pb::OpenAccount { name: "shop:bank".to_owned(), r#type: pb::AccountType::Asset.into(), ..Default::default() };
     let account_id = node.accept(command(Body::OpenAccount(open))).await.account_id;
-    let freeze = pb::SetAccountState { account_id, state: pb::AccountState::DebitsFrozen.into() };
+    let freeze = pb::SetAccountState { account_id, state: pb::AccountState::DebitsFrozen.into(), lift: false };
     node.accept(command(Body::SetAccountState(freeze))).await;
 
     // The test's stubs have tonic's default user agent.

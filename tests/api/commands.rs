@@ -67,7 +67,7 @@ async fn each_kind_of_command_returns_its_effects() {
         |phase: pb::Phase| command(Body::SetMarketPhase(pb::SetMarketPhase { market_id: MARKET, phase: phase.into() }));
     node.accept(phase(pb::Phase::Halted)).await;
     assert_eq!(node.send(buy(BOB, 1, 400)).await.rejection(), pb::Rejection::MarketHalted);
-    let frozen = pb::SetAccountState { account_id: BOB, state: pb::AccountState::Frozen.into() };
+    let frozen = pb::SetAccountState { account_id: BOB, state: pb::AccountState::Frozen.into(), lift: false };
     node.accept(command(Body::SetAccountState(frozen))).await;
     let failure = node.send(command(Body::Transfer(transfer(BOB, ANN, USD, 1)))).await;
     assert_eq!(failure.rejection(), pb::Rejection::AccountFrozen);

@@ -64,7 +64,7 @@ async fn end_reason_is_reported_in_results_and_queries() {
     let named = rests(10).await;
     node.accept(command(Body::MassCancel(pb::MassCancel { account_id: BOB, ..Default::default() }))).await;
     let frozen = rests(10).await;
-    let set = |state: pb::AccountState| pb::SetAccountState { account_id: BOB, state: state.into() };
+    let set = |state: pb::AccountState| pb::SetAccountState { account_id: BOB, state: state.into(), lift: false };
     node.accept(command(Body::SetAccountState(set(pb::AccountState::Frozen)))).await;
     expected.extend(
         [

@@ -237,7 +237,11 @@ pub fn every_command(objects: &Objects) -> Vec<Body> {
     let others = vec![
         Body::CreateAsset(pb::CreateAsset { asset_id: USD, code: "USD".to_owned(), scale: 0, kind }),
         Body::CreateAccount(pb::CreateAccount { account_id: ANN, ..Default::default() }),
-        Body::SetAccountState(pb::SetAccountState { account_id: ANN, state: pb::AccountState::Active.into() }),
+        Body::SetAccountState(pb::SetAccountState {
+            account_id: ANN,
+            state: pb::AccountState::Active.into(),
+            lift: false,
+        }),
         Body::SetAccountAsset(pb::SetAccountAsset {
             account_id: ANN,
             asset_id: USD,

@@ -253,6 +253,9 @@ impl Fold {
             AccountState::Active => {}
             AccountState::Frozen | AccountState::DebitsFrozen | AccountState::CreditsFrozen if is_cancellation => {}
             AccountState::DebitsFrozen if is_forced => {}
+            AccountState::Frozen if is_forced && self.level >= 5 => {
+                assert!(posting.amount.0 < 0, "frozen: {posting:?}")
+            }
             AccountState::Frozen => assert!(posting.amount.0 == 0 && posting.hold.0 <= 0, "frozen: {posting:?}"),
             AccountState::DebitsFrozen => assert!(posting.amount.0 >= 0 && posting.hold.0 <= 0, "frozen: {posting:?}"),
             AccountState::CreditsFrozen => assert!(posting.amount.0 <= 0, "frozen: {posting:?}"),
@@ -506,7 +509,7 @@ impl Fold {
         for (debit, asset, amount, _) in self.pending.values() {
             *holds.entry((*debit, *asset)).or_default() += amount;
         }
-        for leg in self.accounting.pending_legs() {
+        for leg in self.accounting.pending_legs().filter(|leg| !leg.from_proceeds) {
             *holds.entry((leg.debit, leg.asset)).or_default() += leg.held.0;
         }
         for (account, asset, _, held) in self.venue.reports.values().flat_map(|report| self.report_holds(report)) {

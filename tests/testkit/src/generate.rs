@@ -448,7 +448,7 @@ impl Generator {
             *rng.pick(&[AccountState::Active, AccountState::Active, AccountState::Frozen, AccountState::Closed]);
         // Only an empty account can be closed, and the traders are never empty.
         let account = if state == AccountState::Closed && rng.chance(70) { RESTRICTED } else { self.account(rng) };
-        Body::SetAccountState(SetAccountState { account, state })
+        Body::SetAccountState(SetAccountState { account, state, lift: false })
     }
 
     fn account_asset(&self, rng: &mut Rng) -> Body {

@@ -60,15 +60,16 @@ impl Session {
         let payee = CreateAccount { account: PAYEE, issuer: false, restricted: false, user_data: 0, description: None };
         self.send(Body::CreateAccount(payee));
         let [debit, credit] = [BANK, PAYEE].map(AccountRef::Id);
-        let legs = vec![Leg { debit, credit, asset: USD, amount: Amount(1), up_to: false }];
+        let legs = vec![Leg { debit, credit, asset: USD, amount: Amount(1), terms: Default::default() }];
         self.send(Body::Transaction(Transaction {
             legs,
             pending: true,
             expires_after: 0,
             conditions: Vec::new(),
             force: false,
+            allow_deficit: false,
         }));
-        self.send(Body::SetAccountState(SetAccountState { account: PAYEE, state: AccountState::Closed }));
+        self.send(Body::SetAccountState(SetAccountState { account: PAYEE, state: AccountState::Closed, lift: false }));
     }
 
     /// Transfers a unit of a lot out of a plant, returns it, and reverses the transfer too.

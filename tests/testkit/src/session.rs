@@ -353,7 +353,7 @@ impl Session {
         for (row, leg) in rows.iter().zip(self.fold.accounting.pending_legs()) {
             assert_eq!((row.id, row.leg, row.expires_at), (leg.transaction, leg.leg, leg.expires_at));
             assert_eq!((row.debit, row.credit, row.asset), (leg.debit, leg.credit, leg.asset));
-            assert_eq!((row.amount, row.posted), (leg.held, leg.posted));
+            assert_eq!((row.amount, row.posted, row.from_proceeds.0), (leg.held, leg.posted, leg.from_proceeds));
         }
     }
 

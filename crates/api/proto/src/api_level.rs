@@ -44,6 +44,8 @@ pub enum Change {
     /// An import starts a bill of materials on its `valid-from` date, and counts weeks by the plant's calendar.
     /// Previously it ignored that date, and a week had five working days.
     ImportsFollowCalendar,
+    /// HTTP refuses an `Idempotency-Key` header that it cannot apply. Previously a key in the body made it ignore the header.
+    IdempotencyKeyChecked,
 }
 
 impl Change {
@@ -59,6 +61,7 @@ impl Change {
             | Self::CurrencyScaleRequired
             | Self::ImportsStopAtExtras
             | Self::ImportsFollowCalendar => 4,
+            Self::IdempotencyKeyChecked => 5,
         }
     }
 }

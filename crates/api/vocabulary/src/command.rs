@@ -158,6 +158,10 @@ record! {
         /// The new state. Closing requires every balance to be zero, and is permanent.
         pub state: AccountState,
     }
+    optional {
+        /// Whether to lift the freeze that `state` names, and to keep any other. It is never set in an event.
+        1 => pub lift: bool,
+    }
 }
 
 record! {

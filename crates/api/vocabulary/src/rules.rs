@@ -185,6 +185,15 @@ pub enum Rule {
     ReplaceKeepsOnlyFeeBounds,
     /// The records of commands, and reported trades, are marked for the index keys of this level.
     Level5Keys,
+    /// A forced leg debits an account that is frozen on both sides. Previously it passed only a freeze of debits.
+    ForcePassesFreezes,
+    /// A reversal can take a revenue or equity account below zero, and such an account of a tenant is local
+    /// (`books/deficits.rs`).
+    Deficits,
+    /// Money leaves a tenant's books however many accounts cover it. Previously only the first 4,096 counted.
+    TenantTotals,
+    /// A pending transfer stays known for the key window after it ends. Previously the window counted from its creation.
+    TransfersAgeFromEnd,
 }
 
 impl Rule {
@@ -245,7 +254,11 @@ impl Rule {
             | Self::CrossTradesConverted
             | Self::TradesDated
             | Self::ReplaceKeepsOnlyFeeBounds
-            | Self::Level5Keys => 5,
+            | Self::Level5Keys
+            | Self::ForcePassesFreezes
+            | Self::Deficits
+            | Self::TenantTotals
+            | Self::TransfersAgeFromEnd => 5,
         }
     }
 }

@@ -127,10 +127,23 @@ impl HistoryView<'_> {
         origin.map(|origin| origin.by)
     }
 
-    /// Returns the part of a transfer that can still be reversed, or `None` if no such transfer has settled.
-    pub fn reversible(&self, id: CommandId, effects: &Effects) -> Result<Option<Reversible>, RecordArchived> {
+    /// Returns the end of a pending transfer whose key is forgotten, if that end is after the key horizon.
+    pub fn end_of_old_transfer(&self, id: CommandId, effects: &Effects) -> Option<Sequence> {
+        if self.horizons.keys == Sequence(0) {
+            return None;
+        }
+        self.last_between(Topic::EndOf(id), self.horizons.keys, Sequence(u64::MAX), effects)
+    }
+
+    /// Returns the part of a transfer that can still be reversed, or `None` if no such transfer has settled. `entered`
+    /// is the transfer's creation or, if its key is forgotten, the event before its end.
+    pub fn reversible(
+        &self,
+        id: CommandId,
+        entered: Sequence,
+        effects: &Effects,
+    ) -> Result<Option<Reversible>, RecordArchived> {
         let original = Original::Transfer(id);
-        let Some(entered) = self.entered(original, effects) else { return Ok(None) };
         let left_after = |record: RecordView<'_>, event| {
             record.event(event).and_then(|(body, postings)| body.reversible(id, postings))
         };

@@ -57,7 +57,11 @@ pub fn requests() -> Vec<Vec<u8>> {
     let bodies = [
         Body::CreateAsset(pb::CreateAsset { asset_id: 1, code: "USD".to_owned(), scale: 2, kind }),
         Body::CreateAccount(pb::CreateAccount { account_id: 1, user_data: id(), ..Default::default() }),
-        Body::SetAccountState(pb::SetAccountState { account_id: 1, state: pb::AccountState::Frozen.into() }),
+        Body::SetAccountState(pb::SetAccountState {
+            account_id: 1,
+            state: pb::AccountState::Frozen.into(),
+            lift: false,
+        }),
         Body::SetAccountAsset(pb::SetAccountAsset {
             account_id: 1,
             asset_id: 1,

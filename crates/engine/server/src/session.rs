@@ -481,7 +481,7 @@ mod tests {
         const FRAME_BYTES: usize = 256;
         // The length prefix of each gRPC message.
         const PREFIX_BYTES: usize = 5;
-        let freeze = pb::SetAccountState { account_id: 1, state: pb::AccountState::Frozen.into() };
+        let freeze = pb::SetAccountState { account_id: 1, state: pb::AccountState::Frozen.into(), lift: false };
         let body = Some(pb::command::Body::SetAccountState(freeze));
         let command = pb::Command { id: vec![1; 16].into(), linked: false, body };
         let request = pb::SessionRequest { gateway_owner: 0, request_number: 1, commands: vec![command] };

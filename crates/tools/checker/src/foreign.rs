@@ -13,7 +13,7 @@ use api::command::Body;
 use api::event::Body as Event;
 use counterfoil_core::Ledger;
 use counterfoil_core::command::{self, AddAuditEntry, Command};
-use counterfoil_core::types::{AuditAct, CommandId, LeaseId};
+use counterfoil_core::types::{AccountId, AccountState, AuditAct, CommandId, LeaseId};
 use counterfoil_proto::v1 as api;
 
 /// The first of a range of ids that no client uses.
@@ -36,6 +36,7 @@ pub(crate) fn command_of(record: &api::Record, metadata: &AccountMetadata, ledge
     let body = timed.or_else(|| venue::command_of(record, ledger));
     let body = body.or_else(|| bodies.clone().find_map(|last| from_record(last, record)));
     let body = body.or_else(|| accounting::command_of(record, metadata));
+    let body = body.or_else(|| bodies.clone().find_map(|event| lifted_freeze(event, ledger)));
     let body = body.or_else(|| bodies.clone().find_map(from_event)).or_else(|| bodies.find_map(cancel));
     let key = accounting::annotations(record).key;
     let id = if key.is_empty() { record.command_id.clone() } else { key.into() };
@@ -75,6 +76,18 @@ fn cancel_all_after(event: &Event, now: u64) -> Option<Body> {
     let Event::CancelAllSet(it) = event else { return None };
     let seconds = u32::try_from(it.cancel_all_at.saturating_sub(now) / NANOSECONDS).ok()?;
     Some(Body::CancelAllAfter(api::CancelAllAfter { account_id: it.account_id, seconds, while_connected: false }))
+}
+
+/// Reconstructs a command that lifted one side of a freeze. Its event has only the side that stays frozen.
+fn lifted_freeze(event: &Event, ledger: &Ledger) -> Option<Body> {
+    let Event::AccountStateSet(it) = event else { return None };
+    let lifted = match it.state() {
+        api::AccountState::DebitsFrozen => api::AccountState::CreditsFrozen,
+        api::AccountState::CreditsFrozen => api::AccountState::DebitsFrozen,
+        _ => return None,
+    };
+    let was_frozen = ledger.account(AccountId(it.account_id))?.state == AccountState::Frozen;
+    was_frozen.then_some(Body::SetAccountState(api::SetAccountState { state: lifted.into(), lift: true, ..*it }))
 }
 
 /// Reconstructs a command that this event alone identifies.

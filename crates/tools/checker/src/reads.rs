@@ -55,6 +55,8 @@ fn difference(saw: &ReadKind, ledger: &Ledger) -> Option<String> {
     }
 }
 
+const LEVEL_NORMAL_BALANCES: u32 = 5;
+
 fn account_difference(saw: &api::GetAccountResponse, ledger: &Ledger) -> Option<String> {
     let returned = saw.account.as_ref()?;
     let id = AccountId(returned.account_id);
@@ -73,6 +75,10 @@ fn account_difference(saw: &api::GetAccountResponse, ledger: &Ledger) -> Option<
     // Such a node also reports no versions.
     if ledger.feature_level() <= LEVEL_ACCOUNTING && saw.balances.iter().all(|balance| balance.version == 0) {
         balances.iter_mut().for_each(|balance| balance.version = 0);
+    }
+    // A node before feature level 5 does not report the normal side.
+    if ledger.feature_level() < LEVEL_NORMAL_BALANCES && saw.balances.iter().all(|balance| balance.normal.is_none()) {
+        balances.iter_mut().for_each(|balance| balance.normal = None);
     }
     if balances != saw.balances {
         return Some(format!("balances of account {id} {:?} instead of {balances:?}", saw.balances));

@@ -143,6 +143,7 @@ impl World {
         let id = AccountId(id);
         let position = api::Position { term: 1, index: self.index, sequence: self.ledger.sequence().0 };
         api::GetAccountResponse {
+            expected: Vec::new(),
             trading_limits: Vec::new(),
             account: self.ledger.account(id).map(|account| state::account(&self.ledger, account)),
             balances: self.ledger.balances(id).map(|it| state::balance(&self.ledger, it)).collect(),
@@ -240,8 +241,11 @@ fn foreign_commands_are_reconstructed_from_records() {
     let (_, result) = world.send(pending);
     world.send(Body::VoidPending(api::VoidPending { transfer_id: result.id }));
     world.send(order(BOB, api::Side::Sell, 5, 12));
-    world
-        .send(Body::SetAccountState(api::SetAccountState { account_id: BOB, state: api::AccountState::Frozen.into() }));
+    world.send(Body::SetAccountState(api::SetAccountState {
+        account_id: BOB,
+        state: api::AccountState::Frozen.into(),
+        lift: false,
+    }));
     // Clear the history, so that all commands appear to come from other clients.
     world.history = History::new();
     let report = world.check();

@@ -56,7 +56,13 @@ pub enum Verb {
         side: Option<words::EntrySide>,
     },
     /// Reactivate a frozen account
-    Unfreeze(StateChange),
+    Unfreeze {
+        #[command(flatten)]
+        change: StateChange,
+        /// Unblock only this side, and leave the other as it is [default: both sides]
+        #[arg(long, ignore_case = true, value_enum)]
+        side: Option<words::EntrySide>,
+    },
     /// Close an account permanently; all its balances must be zero
     Close(StateChange),
     /// Set an account's trading limits for one asset. Each limit is a decimal amount of that asset; a limit that is
@@ -154,14 +160,14 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             context.list(request, &list.page, print_accounts).await
         }
         Verb::Freeze { change, side } => {
-            let state = match side {
-                None => api::AccountState::Frozen,
-                Some(words::EntrySide::Debit) => api::AccountState::DebitsFrozen,
-                Some(words::EntrySide::Credit) => api::AccountState::CreditsFrozen,
-            };
-            set_state(context, change, state).await
+            set_state(context, change, side.map_or(api::AccountState::Frozen, freeze_of)).await
         }
-        Verb::Unfreeze(change) => set_state(context, change, api::AccountState::Active).await,
+        Verb::Unfreeze { change, side: None } => set_state(context, change, api::AccountState::Active).await,
+        Verb::Unfreeze { change, side: Some(side) } => {
+            let account_id = context.account(&change.account).await?;
+            let lift = api::SetAccountState { account_id, state: freeze_of(side).into(), lift: true };
+            context.execute(change.key, api::command::Body::SetAccountState(lift)).await
+        }
         Verb::Close(change) => set_state(context, change, api::AccountState::Closed).await,
         Verb::SetLimits { account, asset, order_max, open_max, position_max, key } => {
             let asset = context.names.asset(&asset).await?;
@@ -199,8 +205,16 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     }
 }
 
+const fn freeze_of(side: words::EntrySide) -> api::AccountState {
+    match side {
+        words::EntrySide::Debit => api::AccountState::DebitsFrozen,
+        words::EntrySide::Credit => api::AccountState::CreditsFrozen,
+    }
+}
+
 async fn set_state(context: &mut Context, change: StateChange, state: api::AccountState) -> Result<(), CliError> {
-    let state = api::SetAccountState { account_id: context.account(&change.account).await?, state: state.into() };
+    let state =
+        api::SetAccountState { account_id: context.account(&change.account).await?, state: state.into(), lift: false };
     context.execute(change.key, api::command::Body::SetAccountState(state)).await
 }
 
@@ -213,6 +227,17 @@ async fn print_account(context: &mut Context, response: &api::GetAccountResponse
             .print_unless_empty()?;
     }
     context.print_balances(&response.balances).await?;
+    // For other balances, the table above shows the same amounts.
+    let differs =
+        |it: &api::Balance| it.normal.filter(|normal| normal.pending_in != 0 || normal.pending_out != it.reserved);
+    let pending = response.balances.iter().filter_map(differs).chain(response.expected.iter().copied());
+    Table::of(&context.with_assets(pending, |balance| balance.asset_id).await?)
+        .text("on the normal side", |(_, asset)| &asset.code)
+        .amount("posted", |balance| balance.posted)
+        .amount("pending in", |balance| balance.pending_in)
+        .amount("pending out", |balance| balance.pending_out)
+        .amount("available", |balance| balance.available)
+        .print_unless_empty()?;
     Table::of(&context.with_assets(&response.holds, |hold| hold.asset_id).await?)
         .text("asset", |(_, asset)| &asset.code)
         .amount("held", |hold| hold.amount)

@@ -1,4 +1,4 @@
-//! The `--leg` and `--leg-up-to` options, and the amounts that later commands give for a transaction's legs.
+//! The options that add a leg, and the amounts that later commands give for a transaction's legs.
 
 use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Command};
 
@@ -8,9 +8,13 @@ use crate::client::{amounts, api};
 
 const LEG: &str = "leg";
 const LEG_UP_TO: &str = "leg-up-to";
+const LEG_FROM_PROCEEDS: &str = "leg-from-proceeds";
+const OPTIONS: [&str; 3] = [LEG, LEG_UP_TO, LEG_FROM_PROCEEDS];
+/// The amount of a leg that takes what the previous leg did not move.
+const REST: &str = "rest";
 const VALUE_NAMES: [&str; 4] = ["FROM", "TO", "AMOUNT", "ASSET"];
 
-/// The legs of a new transaction, in command-line order. A derived parser would lose the order between the two options.
+/// The legs of a new transaction, in command-line order. A derived parser would lose the order between the options.
 #[derive(Debug)]
 pub struct Legs(Vec<LegText>);
 
@@ -18,18 +22,21 @@ pub struct Legs(Vec<LegText>);
 struct LegText {
     /// The values that `VALUE_NAMES` lists.
     values: [String; 4],
-    up_to: bool,
+    option: &'static str,
 }
 
 impl clap::Args for Legs {
     fn augment_args(command: Command) -> Command {
         let option = |name| Arg::new(name).long(name).num_args(4).value_names(VALUE_NAMES).action(ArgAction::Append);
         let leg = "Move AMOUNT of ASSET from the account FROM (debit) to the account TO (credit); legs apply in \
-                   command-line order (repeatable)";
+                   command-line order. After --leg-up-to, the AMOUNT \"rest\" is what that leg did not move (repeatable)";
         let up_to = "Like --leg, but move only as much of AMOUNT as FROM has available, not counting its credit \
                      limit (repeatable)";
-        let group = ArgGroup::new("legs").args([LEG, LEG_UP_TO]).required(true).multiple(true);
-        command.arg(option(LEG).help(leg)).arg(option(LEG_UP_TO).help(up_to)).group(group)
+        let from_proceeds = "Like --leg, but a hold reserves nothing for it, because earlier legs pay FROM; for \
+                             example, a fee that the payee pays (repeatable)";
+        let group = ArgGroup::new("legs").args(OPTIONS).required(true).multiple(true);
+        let helps = OPTIONS.into_iter().zip([leg, up_to, from_proceeds]);
+        command.args(helps.map(|(name, help)| option(name).help(help))).group(group)
     }
 
     fn augment_args_for_update(command: Command) -> Command {
@@ -40,10 +47,10 @@ impl clap::Args for Legs {
 impl clap::FromArgMatches for Legs {
     fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
         let mut legs = Vec::new();
-        for name in [LEG, LEG_UP_TO] {
+        for name in OPTIONS {
             let values: Vec<String> = matches.get_many(name).into_iter().flatten().cloned().collect();
             let positions = matches.indices_of(name).into_iter().flatten().step_by(VALUE_NAMES.len());
-            let leg = |values: &[String; 4]| LegText { values: values.clone(), up_to: name == LEG_UP_TO };
+            let leg = |values: &[String; 4]| LegText { values: values.clone(), option: name };
             legs.extend(positions.zip(values.as_chunks().0.iter().map(leg)));
         }
         legs.sort_by_key(|(position, _)| *position);
@@ -59,8 +66,12 @@ impl Legs {
     /// Converts the legs to the API's form. Names are sent as they are, and the ledger resolves them.
     pub async fn read(&self, context: &mut Context) -> Result<Vec<api::Leg>, CliError> {
         let mut legs = Vec::new();
-        for LegText { values: [from, to, amount, asset], up_to } in &self.0 {
-            let option = if *up_to { "--leg-up-to" } else { "--leg" };
+        for LegText { values: [from, to, amount, asset], option: name } in &self.0 {
+            let option = match *name {
+                LEG_UP_TO => "--leg-up-to",
+                LEG_FROM_PROCEEDS => "--leg-from-proceeds",
+                _ => "--leg",
+            };
             let account = |text: &str| match text.parse() {
                 Ok(Account::Number(number)) => Ok((String::new(), number)),
                 Ok(Account::Name(name)) => Ok((name, 0)),
@@ -75,8 +86,10 @@ impl Legs {
                 credit_account,
                 credit_account_id,
                 asset_id: asset.asset_id,
-                amount: parse(option, amount, asset.scale)?,
-                up_to: *up_to,
+                amount: if amount == REST { 0 } else { parse(option, amount, asset.scale)? },
+                up_to: *name == LEG_UP_TO,
+                takes_rest: amount == REST,
+                from_proceeds: *name == LEG_FROM_PROCEEDS,
             });
         }
         Ok(legs)

@@ -99,6 +99,9 @@ pub struct Create {
     /// Post even beyond the funds and limits of the accounts. Requires the controller role, and is audited
     #[arg(long, conflicts_with = "pending")]
     force: bool,
+    /// Let revenue and equity accounts go below zero. Requires the operator role
+    #[arg(long, conflicts_with = "pending")]
+    allow_deficit: bool,
     #[command(flatten)]
     annotations: Annotations,
     /// Hold the amounts until the transaction is posted, is voided or expires
@@ -280,6 +283,7 @@ async fn create(context: &mut Context, args: Create) -> Result<(), CliError> {
         expires_after_seconds: args.expires_after.unwrap_or(0),
         conditions: args.conditions.read(context).await?,
         force: args.force,
+        allow_deficit: args.allow_deficit,
     };
     execute(context, args.key, Body::Transaction(transaction), None).await
 }

@@ -118,7 +118,9 @@ impl Fold {
         };
         assert!(limit.contains(&amount) && debit != credit, "{event:?}");
         assert_eq!((event.posted.0, event.held.0), (posted + moved, held + reserved), "{event:?}");
-        expect(postings, &[(debit, asset, -moved, reserved), (credit, asset, moved, 0)]);
+        assert!(before.is_none_or(|leg| leg.latest.from_proceeds == event.from_proceeds), "{event:?}");
+        let hold = if event.from_proceeds { 0 } else { reserved };
+        expect(postings, &[(debit, asset, -moved, hold), (credit, asset, moved, 0)]);
         if moved > 0 || reserved > 0 {
             self.check_allowed(credit, asset);
         }

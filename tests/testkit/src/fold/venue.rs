@@ -7,7 +7,7 @@ use counterfoil_core::command::{
 };
 use counterfoil_core::event::{EventBody, Posting, Record, ReportState, SettledTrade, TradeReport, TradeTerms};
 use counterfoil_core::types::{
-    AccountId, AssetId, Code, LeaseId, MarketId, Phase, Sequence, SessionId, Side, TimeInForce, Timestamp,
+    AccountId, AccountType, AssetId, Code, LeaseId, MarketId, Phase, Sequence, SessionId, Side, TimeInForce, Timestamp,
 };
 
 use super::leases::Lease;
@@ -313,17 +313,25 @@ impl Fold {
         Some((old.terms.buyer, market.quote, 0, hold))
     }
 
-    /// Notes the balances that a cancellation or a forced transaction was allowed to overdraw.
+    /// Notes the balances that a cancellation, a forced transaction or a deficit was allowed to overdraw.
     pub(super) fn note_overdrafts(&mut self, record: &Record, command: Option<&Command>) {
+        let allows_deficit = match command.map(|command| &command.body) {
+            Some(Body::Transaction(new)) => new.allow_deficit,
+            Some(Body::ReverseTransaction(_) | Body::ReverseTransfer(_)) => self.level >= 5,
+            _ => false,
+        };
+        let holds_earnings = |account| {
+            let kind = self.accounting.descriptions.get(&account).and_then(|it| it.kind);
+            matches!(kind, Some(AccountType::Revenue | AccountType::Equity))
+        };
         let may_overdraw = match command.map(|command| &command.body) {
             Some(Body::CancelTrade(cancel)) => cancel.allow_overdraft,
             Some(Body::Transaction(new)) => new.force,
             Some(Body::ReverseTransaction(reverse)) => reverse.force,
             _ => false,
         };
-        if may_overdraw {
-            let keys = record.postings.iter().map(|posting| (posting.account, posting.asset));
-            self.venue.overdrafts.extend(keys.map(|key| (key, self.balances[&key].available())));
-        }
+        let allowed = record.postings.iter().filter(|it| may_overdraw || allows_deficit && holds_earnings(it.account));
+        let keys: Vec<_> = allowed.map(|posting| (posting.account, posting.asset)).collect();
+        self.venue.overdrafts.extend(keys.into_iter().map(|key| (key, self.balances[&key].available())));
     }
 }

@@ -5,8 +5,8 @@
 
 use counterfoil_core::command::{
     AccountDescription, AccountRef, Annotations, BalanceCondition, Body, ClosePeriod, Command, CreateAccount,
-    DescribeAccount, IncreaseTransaction, Leg, PostTransaction, ReverseTransaction, SetAccountAsset, SetAccountState,
-    Transaction, TransferMode, VoidTransaction,
+    DescribeAccount, IncreaseTransaction, Leg, LegTerms, PostTransaction, ReverseTransaction, SetAccountAsset,
+    SetAccountState, Transaction, TransferMode, VoidTransaction,
 };
 use counterfoil_core::types::{
     AccountId, AccountName, AccountState, AccountType, Amount, CommandId, Day, Line, Metadata, MetadataEntry, TextKey,
@@ -20,6 +20,8 @@ use crate::swarm::{AccountingKind, BANK};
 /// The feature level of accounting commands and annotations.
 const ACCOUNTING_SINCE: u32 = 3;
 
+/// The feature level of ordered sources, fees from proceeds, deficits and lifted freezes.
+const SOURCES_SINCE: u32 = 5;
 /// The feature level of conditions, forced postings and the controls of an account.
 const CONTROLS_SINCE: u32 = 4;
 
@@ -127,7 +129,8 @@ impl Generator {
         let account = self.party(rng, fold);
         if rng.chance(40) {
             let state = *rng.pick(&[AccountState::DebitsFrozen, AccountState::CreditsFrozen, AccountState::Active]);
-            return Body::SetAccountState(SetAccountState { account, state });
+            let lift = fold.level >= SOURCES_SINCE && state != AccountState::Active && rng.chance(40);
+            return Body::SetAccountState(SetAccountState { account, state, lift });
         }
         let asset = self.asset(rng);
         let posted = fold.balances.get(&(account, asset)).map_or(0, |balance| balance.posted);
@@ -199,7 +202,8 @@ impl Generator {
 
     /// Returns a transaction whose legs often have the same payer, or pass on what the previous leg received.
     fn transaction(&self, rng: &mut Rng, fold: &Fold, pending: bool) -> Body {
-        let (mut debit, mut asset, mut legs) = (self.party(rng, fold), self.asset(rng), Vec::new());
+        let (mut debit, mut asset, mut legs) = (self.party(rng, fold), self.asset(rng), Vec::<Leg>::new());
+        let mut is_passed_on = false;
         for _ in 0..*rng.pick(&[1, 1, 2, 2, 3, 5]) {
             let credit = (0..4).map(|_| self.party(rng, fold)).find(|credit| *credit != debit).unwrap_or(debit);
             let amount = match rng.below(10) {
@@ -208,19 +212,28 @@ impl Generator {
                 _ => Amount(rng.between(1, 30) as i64),
             };
             let [payer, payee] = [debit, credit].map(|account| self.reference(rng, fold, account));
-            legs.push(Leg { debit: payer, credit: payee, asset, amount, up_to: rng.chance(25) });
+            let mut terms = LegTerms { up_to: rng.chance(25), ..LegTerms::default() };
+            if let Some(previous) = legs.last().filter(|leg| fold.level >= SOURCES_SINCE && leg.asset == asset) {
+                terms.takes_rest = previous.terms.up_to && rng.chance(50);
+                terms.from_proceeds =
+                    !terms.up_to && !terms.takes_rest && rng.chance(if is_passed_on { 60 } else { 5 });
+            }
+            let amount = if terms.takes_rest { Amount(0) } else { amount };
+            legs.push(Leg { debit: payer, credit: payee, asset, amount, terms });
             match rng.below(6) {
                 0 | 1 => debit = credit,
                 2 => (debit, asset) = (self.party(rng, fold), self.asset(rng)),
                 3 => debit = BANK,
                 _ => {}
             }
+            is_passed_on = debit == credit;
         }
         let expires_after = if pending { *rng.pick(&[0, 1, 1, 2]) } else { 0 };
         let has_controls = fold.level >= CONTROLS_SINCE;
         let conditions = (has_controls && rng.chance(15)).then(|| self.condition(rng, fold)).into_iter().collect();
         let force = has_controls && !pending && rng.chance(10);
-        Body::Transaction(Transaction { legs, pending, expires_after, conditions, force })
+        let allow_deficit = fold.level >= SOURCES_SINCE && !pending && rng.chance(30);
+        Body::Transaction(Transaction { legs, pending, expires_after, conditions, force, allow_deficit })
     }
 
     fn change_hold(&self, rng: &mut Rng, fold: &Fold) -> Body {

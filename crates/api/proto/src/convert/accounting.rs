@@ -30,6 +30,7 @@ two_way! {
         expires_after_seconds: expires_after,
         conditions = counted_list(Transaction::CONDITIONS_MAX),
         force,
+        allow_deficit,
     }
     unmapped { memo, reference, metadata, effective_date };
     PostTransaction { transaction_id: transaction, amounts = amounts, keep_pending }
@@ -46,9 +47,15 @@ two_way! {
         credit_account: credit = account_ref(wire.credit_account_id),
         asset_id: asset,
         amount = or_zero,
-        up_to,
     }
-    outgoing { debit_account_id: it.debit.to_wire(), credit_account_id: it.credit.to_wire() };
+    incoming { terms: leg_terms(wire)? }
+    outgoing {
+        debit_account_id: it.debit.to_wire(),
+        credit_account_id: it.credit.to_wire(),
+        up_to: it.terms.up_to,
+        takes_rest: it.terms.takes_rest,
+        from_proceeds: it.terms.from_proceeds,
+    };
 
     BalanceCondition {
         account_id: account, asset_id: asset, version, available_min, available_max, posted_min, posted_max,
@@ -78,6 +85,8 @@ one_way! {
         held,
         expires_at,
         forced,
+        in_deficit,
+        from_proceeds,
     };
     LegReversed {
         original_id: original,
@@ -220,7 +229,21 @@ fn account_ref(name: &str, field: &str, number: u64) -> Validated<AccountRef> {
 
 fn legs(wire: &[pb::Leg], field: &str, is_pending: bool) -> Validated<Vec<Leg>> {
     required(wire.first(), field)?;
+    for (index, leg) in wire.iter().enumerate().filter(|(_, leg)| leg.takes_rest) {
+        let previous = index.checked_sub(1).map(|index| &wire[index]);
+        let has_rest = previous.is_some_and(|previous| previous.up_to && previous.asset_id == leg.asset_id);
+        forbid(!has_rest, "takes_rest", "requires a previous leg with up_to in the same asset")
+            .map_err(|error| error.within_item(field, index))?;
+    }
     counted_list(wire, field, if is_pending { Transaction::PENDING_LEGS_MAX } else { Transaction::LEGS_MAX })
+}
+
+#[inline]
+fn leg_terms(wire: &pb::Leg) -> Validated<LegTerms> {
+    let pb::Leg { up_to, takes_rest, from_proceeds, .. } = *wire;
+    forbid(takes_rest && wire.amount != 0, "amount", "must be 0 for a leg that takes the rest")?;
+    forbid(from_proceeds && (up_to || takes_rest), "from_proceeds", "cannot be combined with up_to or takes_rest")?;
+    Ok(LegTerms { up_to, takes_rest, from_proceeds })
 }
 
 fn pending(&is_pending: &bool, _field: &str, wire: &pb::Transaction) -> Validated<bool> {
@@ -228,6 +251,7 @@ fn pending(&is_pending: &bool, _field: &str, wire: &pb::Transaction) -> Validate
         let message = "is not allowed for a pending transaction: give the date when you post it";
         forbid(!wire.effective_date.is_empty(), "effective_date", message)?;
         forbid(wire.force, "force", "is not allowed for a pending transaction")?;
+        forbid(wire.allow_deficit, "allow_deficit", "is not allowed for a pending transaction")?;
     } else {
         forbid(wire.expires_after_seconds != 0, "expires_after_seconds", "is allowed only for pending transactions")?;
     }

@@ -12,7 +12,7 @@ two_way! {
         account_id: account = or(AccountId(0)),
         issuer, restricted, user_data,
     } incoming { description: None };
-    SetAccountState { account_id: account, state };
+    SetAccountState { account_id: account, state, lift } check lifts_a_freeze;
     SetAccountAsset {
         account_id: account, asset_id: asset, allowed, credit_limit = or_zero, may_issue, balance_max, reset_omitted,
     } check issues_or_is_limited;
@@ -42,6 +42,11 @@ one_way! {
         asset_id: left.asset,
         reversible: left.amount,
     };
+}
+
+fn lifts_a_freeze(set: &SetAccountState) -> Validated<()> {
+    let is_freeze = !matches!(set.state, AccountState::Active | AccountState::Closed);
+    forbid(set.lift && !is_freeze, "lift", "is allowed only with a frozen state")
 }
 
 fn scale(wire: &u32, field: &str) -> Validated<u8> {

@@ -117,7 +117,7 @@ fn invalid_fields_are_reported_with_path_and_reason() {
             WrongLength,
         ),
         (
-            of(Wire::SetAccountState(pb::SetAccountState { account_id: 1, state: 0 })),
+            of(Wire::SetAccountState(pb::SetAccountState { account_id: 1, state: 0, lift: false })),
             "set_account_state.state",
             Missing,
         ),

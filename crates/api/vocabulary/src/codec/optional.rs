@@ -29,6 +29,22 @@ pub const FLAG: u8 = 0x80;
 /// The field number that ends a block.
 const END: u8 = 0;
 
+/// An optional `bool` that takes no space beyond its field number, for a record that has no room for more.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash)]
+pub struct Present(pub bool);
+
+impl Encode for Present {
+    fn encode<O: Output>(&self, _: &mut O) {}
+}
+
+impl Decode for Present {
+    const BYTES_MIN: usize = 0;
+
+    fn decode<I: Input>(_: &mut I) -> Result<Self, DecodeError> {
+        Ok(Self(true))
+    }
+}
+
 /// Combines sets of field numbers.
 ///
 /// # Panics

@@ -1,6 +1,6 @@
 //! Accounting commands: account descriptions, transactions and periods, and the annotations of any command.
 
-use crate::codec::{Encode as _, record, tagged};
+use crate::codec::{Decode, DecodeError, Encode, Input, Output, record, tagged};
 use crate::types::{
     AccountId, AccountName, AccountType, Amount, AssetId, CommandId, Day, Memo, Metadata, OwnerId, Text, TextKey,
 };
@@ -94,8 +94,49 @@ record! {
         pub asset: AssetId,
         /// The amount, which may be zero.
         pub amount: Amount,
-        /// Whether to move only as much of `amount` as the debit account has available, without using credit.
-        pub up_to: bool,
+        /// How the amount is determined and funded.
+        pub terms: LegTerms,
+    }
+}
+
+/// The options of a leg. They share one byte, which held only `up_to` below feature level 5.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash)]
+pub struct LegTerms {
+    /// Whether to move only as much of the amount as the debit account has available, without using credit.
+    pub up_to: bool,
+    /// Whether the amount is the part that the previous leg did not move. The leg's own amount is then zero.
+    pub takes_rest: bool,
+    /// Whether a hold pays this leg from what its earlier legs credit to the debit account, and so reserves nothing for it.
+    pub from_proceeds: bool,
+}
+
+impl LegTerms {
+    const UP_TO: u8 = 1;
+    const TAKES_REST: u8 = 2;
+    const FROM_PROCEEDS: u8 = 4;
+}
+
+impl Encode for LegTerms {
+    #[inline]
+    fn encode<O: Output>(&self, out: &mut O) {
+        let bits = u8::from(self.up_to) * Self::UP_TO
+            + u8::from(self.takes_rest) * Self::TAKES_REST
+            + u8::from(self.from_proceeds) * Self::FROM_PROCEEDS;
+        bits.encode(out);
+    }
+}
+
+impl Decode for LegTerms {
+    const BYTES_MIN: usize = 1;
+
+    #[inline]
+    fn decode<I: Input>(input: &mut I) -> Result<Self, DecodeError> {
+        let bits = u8::decode(input)?;
+        if bits & !(Self::UP_TO | Self::TAKES_REST | Self::FROM_PROCEEDS) != 0 {
+            return Err(DecodeError::UnknownTag("leg terms", bits));
+        }
+        let has = |bit: u8| bits & bit != 0;
+        Ok(Self { up_to: has(Self::UP_TO), takes_rest: has(Self::TAKES_REST), from_proceeds: has(Self::FROM_PROCEEDS) })
     }
 }
 
@@ -136,6 +177,8 @@ record! {
         1 => pub conditions: Vec<BalanceCondition>,
         /// Whether an immediate transaction may exceed the limits of its accounts.
         2 => pub force: bool,
+        /// Whether an immediate transaction may take revenue and equity accounts below zero, if its caller may.
+        3 => pub allow_deficit: bool,
     }
 }
 

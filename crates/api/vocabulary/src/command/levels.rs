@@ -2,8 +2,8 @@
 
 use super::{
     AddToken, AmendMarket, CancelSessionAfter, CreateAccount, CreateAsset, CreateMarket, DefinePlant, Disassemble,
-    EnterOrder, NewOrder, OrderTerm, ReverseTransaction, SetAccountAsset, SetFeeTier, SetReferencePrice, SetRole,
-    SetTradingHours, TradingCalendar, Transaction, UnitFees,
+    EnterOrder, NewOrder, OrderTerm, ReverseTransaction, SetAccountAsset, SetAccountState, SetFeeTier,
+    SetReferencePrice, SetRole, SetTradingHours, TradingCalendar, Transaction, UnitFees,
 };
 use crate::rules::{AUCTION_KINDS_SINCE, HELD_LEASES_SINCE, LEASES_SINCE, SESSIONS_SINCE};
 use crate::types::{AccountState, Over, Phase, Role, TimeInForce};
@@ -72,10 +72,14 @@ impl CreateAccount {
     }
 }
 
-impl AccountState {
+impl SetAccountState {
     #[inline]
-    pub(super) const fn since(self) -> u32 {
-        if matches!(self, Self::DebitsFrozen | Self::CreditsFrozen) { 4 } else { 1 }
+    pub(super) const fn since(&self) -> u32 {
+        match self.state {
+            _ if self.lift => 5,
+            AccountState::DebitsFrozen | AccountState::CreditsFrozen => 4,
+            _ => 1,
+        }
     }
 }
 
@@ -88,7 +92,10 @@ impl SetAccountAsset {
 
 impl Transaction {
     #[inline]
-    pub(super) const fn since(&self) -> u32 {
+    pub(super) fn since(&self) -> u32 {
+        if self.allow_deficit || self.legs.iter().any(|leg| leg.terms.takes_rest || leg.terms.from_proceeds) {
+            return 5;
+        }
         if self.force || !self.conditions.is_empty() { 4 } else { 3 }
     }
 }

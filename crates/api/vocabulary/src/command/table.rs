@@ -64,7 +64,7 @@ commands! {
     /// Creates an account.
     2 => CreateAccount(CreateAccount), it.since(), ADMIN;
     /// Freezes, unfreezes or closes an account.
-    3 => SetAccountState(SetAccountState), it.state.since(), ADMIN;
+    3 => SetAccountState(SetAccountState), it.since(), ADMIN;
     /// Sets whether an account may receive an asset, and its credit limit in that asset.
     4 => SetAccountAsset(SetAccountAsset), it.since(), ADMIN;
     /// Creates a market.

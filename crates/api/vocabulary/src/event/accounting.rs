@@ -83,6 +83,10 @@ record! {
         /// For a change to a hold of an item: the total that had been reversed. It locates the units of a capture among
         /// those that stand.
         2 => pub refunded: Amount,
+        /// Whether the leg left a revenue or equity account below zero, because the command allowed a deficit.
+        3 => pub in_deficit: bool,
+        /// Whether this is a leg of a hold that reserves nothing, because earlier legs fund it.
+        4 => pub from_proceeds: bool,
     }
 }
 

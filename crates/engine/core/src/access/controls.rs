@@ -94,6 +94,15 @@ impl<P: AccessHooks> LedgerOf<P> {
         books
     }
 
+    /// Returns whether the caller may create money or, for a local account, keeps the account's books.
+    pub(crate) fn caller_may_run_deficit(&self, account: AccountId, cx: &Context<'_>) -> bool {
+        let own = Over::Account(account);
+        let operated = if self.books.local_accounts().contains(account) { own } else { Over::Everything };
+        let rights = [Right { role: Role::Operator, over: operated }, Right { role: Role::Controller, over: own }];
+        let caller = self.access.principal(cx.caller);
+        !self.header.access_enabled || caller.is_some_and(|it| rights.into_iter().any(|right| it.may(right, self)))
+    }
+
     pub(crate) fn caller_may_trade(&self, account: AccountId, cx: &Context<'_>) -> bool {
         let right = Right { role: Role::Trader, over: Over::Account(account) };
         !self.header.access_enabled || self.access.principal(cx.caller).is_some_and(|it| it.may(right, self))

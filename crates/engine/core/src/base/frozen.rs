@@ -193,7 +193,7 @@ mod tests {
             user_data: 1,
             description: None,
         }));
-        let frozen = SetAccountState { account: ANN, state: AccountState::Frozen };
+        let frozen = SetAccountState { account: ANN, state: AccountState::Frozen, lift: false };
         exchange.accept(Body::SetAccountState(frozen.clone()));
         exchange.accept(Body::SetAccountState(SetAccountState { state: AccountState::Active, ..frozen }));
         change_pendings(exchange);
@@ -225,7 +225,7 @@ mod tests {
         let body = leg.map_or_else(
             || {
                 let [debit, credit] = [BOB, ANN].map(AccountRef::Id);
-                let legs = vec![Leg { debit, credit, asset: USD, amount: Amount(3), up_to: false }; 2];
+                let legs = vec![Leg { debit, credit, asset: USD, amount: Amount(3), terms: Default::default() }; 2];
                 Body::Transaction(Transaction { legs, pending: true, expires_after: 0, ..Default::default() })
             },
             |leg| {

@@ -86,6 +86,22 @@ impl Keyed for Asset {
     }
 }
 
+/// Returns an account's state after a command. A change of one side's freeze never affects the other side.
+fn state_after(current: AccountState, set: &SetAccountState) -> AccountState {
+    use AccountState::{Active, Closed, CreditsFrozen, DebitsFrozen, Frozen};
+    if !set.lift && matches!(set.state, Active | Closed) {
+        return set.state;
+    }
+    let is_frozen =
+        |side| if [side, Frozen].contains(&set.state) { !set.lift } else { [side, Frozen].contains(&current) };
+    match (is_frozen(DebitsFrozen), is_frozen(CreditsFrozen)) {
+        (true, true) => Frozen,
+        (true, false) => DebitsFrozen,
+        (false, true) => CreditsFrozen,
+        (false, false) => Active,
+    }
+}
+
 impl<P: BooksHooks> LedgerOf<P> {
     pub(crate) fn create_asset(&mut self, new: &CreateAsset, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let new = CreateAsset { asset: self.books.assets.id_or_unused(new.asset.0, AssetId), ..*new };
@@ -171,10 +187,11 @@ impl<P: BooksHooks> LedgerOf<P> {
         if self.books.accounts[slot].account.state == AccountState::Closed {
             return Err(Rejection::AccountClosed);
         }
-        if set.state != AccountState::Active && P::collects_fees(self, set.account, None) {
+        if set.state != AccountState::Active && !set.lift && P::collects_fees(self, set.account, None) {
             return Err(Rejection::AccountInUse);
         }
         match set.state {
+            _ if set.lift => {}
             AccountState::Active => {}
             AccountState::Frozen | AccountState::DebitsFrozen | AccountState::CreditsFrozen => {
                 P::account_frozen(self, slot, cx);
@@ -199,14 +216,10 @@ impl<P: BooksHooks> LedgerOf<P> {
             }
         }
         self.touch(Table::Account, slot);
-        // Freezing one side never unfreezes the other.
-        let state = match (self.books.accounts[slot].account.state, set.state) {
-            (AccountState::Frozen | AccountState::CreditsFrozen, AccountState::DebitsFrozen)
-            | (AccountState::Frozen | AccountState::DebitsFrozen, AccountState::CreditsFrozen) => AccountState::Frozen,
-            (_, requested) => requested,
-        };
+        let state = state_after(self.books.accounts[slot].account.state, set);
         self.books.accounts[slot].account.state = state;
-        self.emit(EventBody::AccountStateSet(SetAccountState { state, ..*set }), cx);
+        self.recount_account(slot);
+        self.emit(EventBody::AccountStateSet(SetAccountState { account: set.account, state, lift: false }), cx);
         Ok(())
     }
 
@@ -334,6 +347,7 @@ impl<P: BooksHooks> LedgerOf<P> {
         self.touch_new(Table::Balance, slot);
         self.undo.record(&mut self.books.undo_log, BooksStep::BalanceAdded { owner });
         P::balance_added(self, key.0, key.1);
+        self.count_new_balance(slot);
         slot
     }
 
@@ -362,7 +376,7 @@ mod tests {
     const EVE: AccountId = AccountId(7);
 
     fn set_state(account: AccountId, state: AccountState) -> Body {
-        Body::SetAccountState(SetAccountState { account, state })
+        Body::SetAccountState(SetAccountState { account, state, lift: false })
     }
 
     fn set_terms(account: AccountId, asset: AssetId, allowed: bool, credit_limit: i64) -> Body {

@@ -40,6 +40,8 @@ pub struct BalanceEntry {
     pub tracks_lots: bool,
     /// Whether the right to issue the asset was granted or withheld. It is stored with the balance's other terms.
     pub may_issue: Option<bool>,
+    /// Whether the balance counts in the [totals of a tenant](super::tenant_totals).
+    pub is_in_tenant_totals: bool,
 }
 
 const _: () = assert!(size_of::<BalanceEntry>() == 64, "a balance must fill exactly one cache line");
@@ -130,7 +132,8 @@ impl Balances {
         self.debts[asset as usize] = debt;
         let (tracks_lots, balances) = &mut self.lots[asset as usize];
         *balances += 1;
-        Some(self.entries.0.push(BalanceEntry { balance, asset, tracks_lots: *tracks_lots, may_issue: None }))
+        let (tracks_lots, may_issue, is_in_tenant_totals) = (*tracks_lots, None, false);
+        Some(self.entries.0.push(BalanceEntry { balance, asset, tracks_lots, may_issue, is_in_tenant_totals }))
     }
 
     /// Removes the most recently added balance, which must be zero.
@@ -151,6 +154,11 @@ impl Balances {
     /// Grants or withholds the right to issue a balance's asset.
     pub fn set_may_issue(&mut self, slot: Slot, may_issue: Option<bool>) {
         self.entries.0[slot].may_issue = may_issue;
+    }
+
+    /// Marks a balance, so that its postings update the totals of its tenants.
+    pub(super) fn add_to_tenant_totals(&mut self, slot: Slot) {
+        self.entries.0[slot].is_in_tenant_totals = true;
     }
 
     #[cfg(test)]
@@ -271,6 +279,7 @@ impl<P: BooksHooks> LedgerOf<P> {
         self.touch(Table::Balance, balance);
         let posting = self.books.balances.post(balance, amount, hold, self.next_sequence());
         cx.effects.push_posting(posting);
+        self.recount(balance);
         if amount != 0 && self.books.balances.entries[balance].tracks_lots {
             P::move_lots(self, balance, &posting);
         }

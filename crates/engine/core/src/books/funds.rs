@@ -8,11 +8,13 @@
 //! | Belongs to an asset or expense account, with the exceptions of `type_allows_debit` | No limit | Zero |
 //! | Any other | Zero | Zero |
 //!
-//! `goods.rs` has the exceptions for asset and expense accounts that supply a plant. An issuer's credit limit that was set
+//! `goods.rs` has the exceptions for asset and expense accounts that supply a plant, and `deficits.rs` those for revenue and
+//! equity accounts. An issuer's credit limit that was set
 //! below feature level 4 has no effect.
 
 use super::Books;
 use super::hooks::BooksHooks;
+use super::undo::BooksStep;
 use crate::base::{BalanceKey, CaptureKey, Context, LedgerOf, PieceKey};
 use crate::codec::record;
 use crate::command::SetAccountAsset;
@@ -31,6 +33,19 @@ record! {
         /// The highest balance that the account may reach.
         pub balance_max: Option<Amount>,
     }
+}
+
+/// A balance on its account's normal side: debit for asset and expense accounts, and credit for all others.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct NormalBalance {
+    /// The settled amount.
+    pub posted: i64,
+    /// The amount that holds will add.
+    pub pending_in: i64,
+    /// The amount that holds and other reservations will take.
+    pub pending_out: i64,
+    /// `posted` without `pending_out` and without blocked stock.
+    pub available: i64,
 }
 
 /// The cause of a balance's increase, which determines the limits that apply.
@@ -92,6 +107,29 @@ impl<P: BooksHooks> LedgerOf<P> {
     pub(super) fn set_asset_terms(&mut self, key: BalanceKey, terms: AssetTerms) {
         self.put_pieces(PieceKey::AssetTerms(key), (terms != AssetTerms::default()).then_some(&terms));
         self.books.restore_asset_terms(key, terms).expect("the balance exists");
+    }
+
+    /// Returns a balance on its account's normal side. The account need not have held the asset.
+    #[must_use]
+    pub fn normal_balance(&self, account: AccountId, asset: AssetId) -> NormalBalance {
+        let (posted, debits) = self.balance(account, asset).map_or((0, 0), |it| (it.posted.0, it.reserved.0));
+        let credits = i64::try_from(self.books.pendings.incoming(account, asset)).unwrap_or(i64::MAX);
+        if self.books.accounts.find(account).is_some_and(|entry| entry.is_debit_normal) {
+            let available = (-posted).saturating_sub(credits);
+            NormalBalance { posted: -posted, pending_in: debits, pending_out: credits, available }
+        } else {
+            NormalBalance {
+                posted,
+                pending_in: credits,
+                pending_out: debits,
+                available: self.own_funds(account, asset),
+            }
+        }
+    }
+
+    /// Returns the assets that holds will credit to an account which has no balance of them yet.
+    pub fn expected_assets(&self, account: AccountId) -> impl Iterator<Item = AssetId> {
+        self.books.pendings.incoming_assets(account).filter(move |asset| self.balance(account, *asset).is_none())
     }
 
     /// Returns the amount that is neither reserved nor blocked, without credit.
@@ -209,10 +247,19 @@ impl<P: BooksHooks> LedgerOf<P> {
 
     pub(crate) fn note_overdraft(&mut self, key: BalanceKey) {
         let available = self.balance(key.account, key.asset).expect("the balance was just debited").available();
-        if self.books.lowest_overdraft(key.account, key.asset).is_none_or(|lowest| available < lowest) {
-            self.books.overdrafts.insert(key, available);
-            self.put_pieces(PieceKey::Capture(CaptureKey::Overdraft(key)), Some(&available));
+        let before = self.books.lowest_overdraft(key.account, key.asset);
+        if before.is_none_or(|lowest| available < lowest) {
+            self.set_overdraft(key, Some(available));
+            self.undo.record(&mut self.books.undo_log, BooksStep::OverdraftNoted { key, before });
         }
+    }
+
+    pub(super) fn set_overdraft(&mut self, key: BalanceKey, lowest: Option<Amount>) {
+        match lowest {
+            Some(lowest) => self.books.overdrafts.insert(key, lowest),
+            None => self.books.overdrafts.remove(&key),
+        };
+        self.put_pieces(PieceKey::Capture(CaptureKey::Overdraft(key)), lowest.as_ref());
     }
 
     /// Rejects an increase of an account's position in an asset beyond its position limit.

@@ -71,7 +71,10 @@ impl<P: BooksHooks> LedgerOf<P> {
             if amount > Amount(0) {
                 let route = ledger.route(leg.debit, leg.credit, leg.asset, false)?;
                 P::check_inflow(ledger, leg.credit, leg.asset, amount.0.into(), Inflow::Capture, cx)?;
-                ledger.move_amount(route, amount, released, cx);
+                if leg.from_proceeds.0 {
+                    ledger.check_funds(route, amount, cx)?;
+                }
+                ledger.move_amount(route, amount, leg.reserved_of(released), cx);
                 numbered.extend(P::is_item(ledger, leg.asset).then_some(index));
             } else {
                 ledger.release(leg, released, cx);
@@ -123,10 +126,13 @@ impl<P: BooksHooks> LedgerOf<P> {
         check_amounts(&increase.amounts, legs.len(), cx)?;
         let mut additions = Vec::new();
         self.apply_legs(legs.len(), cx, |ledger, index, cx| {
-            let leg = &mut legs[index].1;
+            let (earlier, later) = legs.split_at_mut(index);
+            let leg = &mut later[0].1;
             let amount = increase.amounts.get(index).copied().unwrap_or_default();
             if amount > Amount(0) {
-                ledger.reserve(ledger.route(leg.debit, leg.credit, leg.asset, false)?, amount, cx)?;
+                let route = ledger.route(leg.debit, leg.credit, leg.asset, false)?;
+                let increased = Pending { amount: Amount(leg.amount.0.saturating_add(amount.0)), ..*leg };
+                ledger.fund(route, &increased, amount, earlier.iter().map(|(_, leg)| leg), cx)?;
                 // The held and posted amounts together must fit in 63 bits, so that no capture overflows `posted`.
                 (leg.amount.0 + leg.posted.0).checked_add(amount.0).ok_or(Rejection::Overflow)?;
                 let addition = Pending { amount, ..*leg };
@@ -170,7 +176,7 @@ impl<P: BooksHooks> LedgerOf<P> {
     }
 
     fn release(&mut self, leg: &Pending, amount: Amount, cx: &mut Context<'_>) {
-        if amount > Amount(0) {
+        if leg.reserved_of(amount) > Amount(0) {
             let balance =
                 self.books.balances.entries.slot((leg.debit, leg.asset)).expect("a reservation has a balance");
             self.post(balance, 0, -amount.0, cx);
@@ -193,6 +199,8 @@ impl<P: BooksHooks> LedgerOf<P> {
             held,
             expires_at,
             forced: false,
+            in_deficit: false,
+            from_proceeds: after.from_proceeds.0,
             refunded: if posted > Amount(0) && P::is_item(self, asset) {
                 self.books.early_refund(transaction, leg)
             } else {

@@ -65,6 +65,9 @@ pub trait BooksHooks: Parts<Books = Books> {
     /// Returns whether the caller may spend from an account.
     fn caller_may_trade(ledger: &LedgerOf<Self>, account: AccountId, cx: &Context<'_>) -> bool;
 
+    /// Returns whether the caller may take a revenue or equity account below zero.
+    fn caller_may_run_deficit(ledger: &LedgerOf<Self>, account: AccountId, cx: &Context<'_>) -> bool;
+
     /// Returns the prefixes to which an account that the caller opens is local, unless the caller may create money.
     fn confining_books(ledger: &LedgerOf<Self>, name: &AccountName, cx: &Context<'_>) -> Option<Vec<AccountName>>;
 }

@@ -21,7 +21,7 @@ impl<P: BooksHooks> LedgerOf<P> {
                 ensure!(is_valid, Pending, slot, "amount is not positive, or the transfer has captures");
                 ensure!(self.books.pendings.slot(pending.id) == Some(slot), Pending, slot, "not indexed by its id");
             }
-            if pending.amount == Amount(0) {
+            if pending.reserved() == Amount(0) {
                 continue;
             }
             let balance = self.books.balances.entries.slot((pending.debit, pending.asset));

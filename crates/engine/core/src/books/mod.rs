@@ -10,6 +10,7 @@
 mod accounts;
 mod balances;
 mod conditions;
+mod deficits;
 mod early_refunds;
 mod explain;
 mod funds;
@@ -24,6 +25,7 @@ mod persist;
 mod prefetch;
 mod query;
 pub(crate) mod records;
+mod tenant_totals;
 mod tenants;
 mod transactions;
 mod transfers;
@@ -35,6 +37,7 @@ use balances::Balances;
 use early_refunds::EarlyRefunds;
 use names::Names;
 use records::Asset;
+use tenant_totals::TenantTotals;
 use tenants::LocalAccounts;
 use undo::BooksStep;
 
@@ -45,12 +48,12 @@ use crate::types::{AccountId, Amount, AssetId};
 
 pub use crate::transaction_totals::{LegTotals, TransactionTotals};
 pub(crate) use accounts::{ACCOUNT_ORDERS, AccountEntry};
-pub use funds::AssetTerms;
 pub(crate) use funds::Inflow;
+pub use funds::{AssetTerms, NormalBalance};
 pub(crate) use hooks::BooksHooks;
 pub use names::Profile;
 pub(crate) use pendings::Pendings;
-pub(crate) use transactions::{STEPS_MAX, check_amounts, immediate};
+pub(crate) use transactions::{Route, STEPS_MAX, check_amounts, immediate};
 pub(crate) use undo::PartFailure;
 
 /// The state of the books. Other parts can read the tables, but change them only through the books' methods.
@@ -62,11 +65,12 @@ pub struct Books {
     accounts: KeyedTable<AccountEntry>,
     names: Names,
     local_accounts: LocalAccounts,
+    tenant_totals: TenantTotals,
     early_refunds: EarlyRefunds,
     balances: Balances,
     /// The maximum balances in the accounts' terms. Unlike position limits, they count holds and apply to reversals.
     balance_maxima: BTreeMap<(AccountId, AssetId), Amount>,
-    /// For each balance that a trade cancellation or a forced leg overdrew, the lowest available amount that any of them
+    /// For each balance that a trade cancellation, a forced leg or a deficit overdrew, the lowest available amount that any of them
     /// left it with. Nothing else can take a balance below its credit limit.
     overdrafts: BTreeMap<BalanceKey, Amount>,
     pendings: Pendings,
@@ -81,6 +85,7 @@ impl Books {
             accounts: KeyedTable::new(seed),
             names: Names::new(seed),
             local_accounts: LocalAccounts::default(),
+            tenant_totals: TenantTotals::default(),
             early_refunds: EarlyRefunds::default(),
             balances: Balances::new(seed),
             balance_maxima: BTreeMap::new(),

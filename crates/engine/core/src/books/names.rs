@@ -150,6 +150,9 @@ impl<P: BooksHooks> LedgerOf<P> {
         }
         let profile = Profile { description: description.clone(), named_at, described_at };
         self.put_profile(slot, profile);
+        if named_at == described_at {
+            self.count_named_account(slot);
+        }
         self.emit(EventBody::AccountDescribed(Box::new(AccountDescribed { account, description })), cx);
     }
 

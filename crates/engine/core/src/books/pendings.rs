@@ -10,7 +10,7 @@ use crate::base::slots::{Links, Neighbours, Slab};
 use crate::base::{Deadline, Due, LedgerOf};
 use crate::state::Table;
 use crate::table::{HashSeed, Index, Slot};
-use crate::types::{AccountId, AssetId, CommandId, Sequence};
+use crate::types::{AccountId, Amount, AssetId, CommandId, Sequence};
 
 /// The list tag for the pending transfers and legs that debit an account.
 pub const ACCOUNT_PENDINGS: u8 = 2;
@@ -86,7 +86,12 @@ impl Pendings {
 
     /// Returns whether any amount is held for an account.
     pub fn has_incoming(&self, account: AccountId) -> bool {
-        self.incoming.range((account, AssetId(0))..=(account, AssetId(u32::MAX))).next().is_some()
+        self.incoming_assets(account).next().is_some()
+    }
+
+    /// Returns the assets of which an amount is held for an account.
+    pub fn incoming_assets(&self, account: AccountId) -> impl Iterator<Item = AssetId> {
+        self.incoming.range((account, AssetId(0))..=(account, AssetId(u32::MAX))).map(|((_, asset), _)| *asset)
     }
 
     /// Returns the slots of the entries that credit an account, or of those that debit it, oldest first.
@@ -155,6 +160,7 @@ impl<P: BooksHooks> LedgerOf<P> {
         let slot = self.books.pendings.entries.insert(entry);
         self.touch_new(Table::Pending, slot);
         self.books.pendings.index(slot, &pending);
+        self.count_held(&pending, pending.reserved().0);
         self.books.accounts[debtor].pendings.push_back(&mut self.books.pendings.of_debtor, slot);
         self.deadlines.extend(entry.deadline());
         self.undo.record(&mut self.books.undo_log, BooksStep::PendingAdded { slot });
@@ -165,6 +171,7 @@ impl<P: BooksHooks> LedgerOf<P> {
         self.touch(Table::Pending, slot);
         let change = pending.amount.0 - self.books.pendings.entries[slot].pending.amount.0;
         self.books.pendings.add_incoming(&pending, change.into());
+        self.count_held(&pending, pending.reserved_of(Amount(change)).0);
         let entry = &mut self.books.pendings.entries[slot];
         if let Some(deadline) = entry.deadline() {
             self.deadlines.remove(&deadline);
@@ -179,6 +186,7 @@ impl<P: BooksHooks> LedgerOf<P> {
         let position = self.books.accounts[debtor].pendings.remove(&mut self.books.pendings.of_debtor, slot);
         let entry = self.books.pendings.entries.remove(slot);
         self.books.pendings.unindex(slot, &entry.pending);
+        self.count_held(&entry.pending, -entry.pending.reserved().0);
         if let Some(deadline) = entry.deadline() {
             self.deadlines.remove(&deadline);
         }
@@ -192,6 +200,7 @@ impl<P: BooksHooks> LedgerOf<P> {
         self.touch_new(Table::Pending, slot);
         self.books.accounts[entry.debtor].pendings.put_back(&mut self.books.pendings.of_debtor, slot, position);
         self.books.pendings.index(slot, &entry.pending);
+        self.count_held(&entry.pending, entry.pending.reserved().0);
         self.deadlines.extend(entry.deadline());
     }
 }

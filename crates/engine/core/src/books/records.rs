@@ -1,5 +1,6 @@
 //! The records of the books, as stored in memory and on disk.
 
+use crate::codec::optional::Present;
 use crate::codec::record;
 use crate::types::{AccountId, AccountState, Amount, AssetId, AssetKind, Code, CommandId, Sequence, Timestamp};
 
@@ -85,7 +86,7 @@ record! {
         pub credit: AccountId,
         /// The asset to transfer.
         pub asset: AssetId,
-        /// The reserved amount. It is positive for a transfer, but may be zero for a leg of a transaction.
+        /// The held amount. It is positive for a transfer, but may be zero for a leg of a transaction.
         pub amount: Amount,
         /// The expiry time, if any.
         pub expires_at: Option<Timestamp>,
@@ -101,6 +102,8 @@ record! {
         1 => pub leg: u16,
         /// The total of the leg's captures.
         2 => pub posted: Amount,
+        /// Whether earlier legs fund this one, so that it reserves nothing.
+        3 => pub from_proceeds: Present,
     }
 }
 
@@ -109,5 +112,16 @@ impl Pending {
     #[must_use]
     pub const fn is_leg(&self) -> bool {
         self.leg != 0
+    }
+
+    /// Returns the amount that is reserved in the debit account.
+    #[must_use]
+    pub const fn reserved(&self) -> Amount {
+        self.reserved_of(self.amount)
+    }
+
+    /// Returns the reservation for a part of the held amount.
+    pub(crate) const fn reserved_of(&self, held: Amount) -> Amount {
+        if self.from_proceeds.0 { Amount(0) } else { held }
     }
 }

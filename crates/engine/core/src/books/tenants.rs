@@ -1,11 +1,13 @@
 //! Keeps the money that an operator of name prefixes creates within its books.
 //!
-//! Such an operator may open issuers and asset and expense accounts. These are *local* to its *books*: one or a few prefixes.
+//! Such an operator may open issuers, and accounts whose type lets them go below zero. These are *local* to its *books*: one or
+//! a few prefixes.
 //! Money leaves the books only while the balances within them also cover the debit balances of their local accounts.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 
+use super::deficits::allows_deficit;
 use super::hooks::BooksHooks;
 use crate::base::{Context, LedgerOf, PieceKey};
 use crate::command::CreateAccount;
@@ -14,7 +16,8 @@ use crate::rules::Rule;
 use crate::table::Slot;
 use crate::types::{AccountId, AccountName};
 
-/// The maximum number of local accounts, of other accounts and of holds that one check adds up.
+/// The maximum number of local accounts, of other accounts and of holds that one check adds up. Only a payment that the
+/// [running totals](super::tenant_totals) do not cover requires that.
 const ACCOUNTS_MAX: usize = 1 << 12;
 
 /// The debt in an asset beyond which a local account cannot raise it. The other half of the range is left for deposits.
@@ -51,6 +54,16 @@ impl LocalAccounts {
         self.ids.contains(&id)
     }
 
+    /// Returns all books that contain a name.
+    pub fn books_of(&self, name: &AccountName) -> impl Iterator<Item = &TenantBooks> {
+        name.prefixes().filter_map(|prefix| self.by_prefix.get(&prefix)).flat_map(BTreeMap::keys)
+    }
+
+    /// Returns all books, once for each of their prefixes.
+    pub fn all_books(&self) -> impl Iterator<Item = &TenantBooks> {
+        self.by_prefix.values().flat_map(BTreeMap::keys)
+    }
+
     /// Returns the accounts that are local to these books, or to a part of them.
     fn within(&self, books: &TenantBooks) -> impl Iterator<Item = AccountId> {
         books
@@ -78,20 +91,27 @@ fn contains(outer: &TenantBooks, inner: &TenantBooks) -> bool {
     inner.iter().all(|prefix| is_in(prefix, outer))
 }
 
-fn is_in(name: &AccountName, books: &TenantBooks) -> bool {
+pub(super) fn is_in(name: &AccountName, books: &TenantBooks) -> bool {
     books.iter().any(|prefix| name.is_within(prefix))
 }
 
 impl<P: BooksHooks> LedgerOf<P> {
     /// Makes a new account local if it can go below zero, and its creator may not create money.
     pub(super) fn note_local_account(&mut self, id: AccountId, new: &CreateAccount, cx: &Context<'_>) {
-        if (new.issuer || new.is_debit_normal())
+        let kind = new.description.as_ref().and_then(|description| description.kind);
+        if (new.issuer || new.is_debit_normal() || allows_deficit(kind) && self.has(Rule::Deficits))
             && self.has(Rule::SeparateIssuers)
             && let Some(books) = self.account_name(id).and_then(|name| P::confining_books(self, name, cx))
         {
-            self.put_pieces(PieceKey::LocalAccount(id), Some(&books));
-            self.books.local_accounts.insert(id, &books);
+            self.make_local(id, &books);
         }
+    }
+
+    /// Makes an account local. It must have no balance yet.
+    pub(super) fn make_local(&mut self, id: AccountId, books: &TenantBooks) {
+        self.put_pieces(PieceKey::LocalAccount(id), Some(books));
+        self.books.local_accounts.insert(id, books);
+        self.count_books(books);
     }
 
     /// Rejects spending or reserving an amount that would leave a prefix without being covered. A trade has no `payee`.
@@ -147,9 +167,9 @@ impl<P: BooksHooks> LedgerOf<P> {
     fn is_covered(&self, payer: Slot, payee: Option<Slot>, asset: Slot, amount: i128, cx: &Context<'_>) -> bool {
         let Some(name) = self.books.name_in(payer) else { return true };
         let payee = payee.and_then(|payee| self.books.name_in(payee));
-        name.prefixes()
-            .filter_map(|prefix| self.books.local_accounts.by_prefix.get(&prefix))
-            .flat_map(BTreeMap::keys)
+        self.books
+            .local_accounts
+            .books_of(name)
             .filter(|books| !payee.is_some_and(|it| is_in(it, books)))
             .all(|books| self.books_can_pay(books, self.books.accounts[payer].account.id, asset, amount, cx))
     }
@@ -193,34 +213,35 @@ impl<P: BooksHooks> LedgerOf<P> {
             let holds = slots.map(|(slot, _)| &self.books.pendings.entries[slot].pending);
             let is_inside = |id| self.account_name(id).is_some_and(|name| is_in(name, books));
             let internal = holds.filter(|it| it.asset == self.books.assets[asset].id && is_inside(it.credit));
-            self.granted_funds(id, payer, asset, internal.map(|it| i128::from(it.amount.0)).sum(), cx)
+            self.granted_funds(id, payer, asset, internal.map(|it| i128::from(it.reserved().0)).sum(), cx)
         };
-        self.funds_reach(books, payer, asset, amount, cx, |id| self.granted_funds(id, payer, asset, 0, cx))
-            || self.funds_reach(books, payer, asset, amount, cx, with_holds)
+        let foreign: Vec<AccountId> = self.books.local_accounts.overlapping(books).take(ACCOUNTS_MAX + 1).collect();
+        if foreign.len() > ACCOUNTS_MAX {
+            return false;
+        }
+        // The money that those accounts have created may be in the shared accounts.
+        let amount =
+            amount - foreign.iter().map(|id| self.granted_funds(*id, payer, asset, 0, cx).min(0)).sum::<i128>();
+        let locals_max = ACCOUNTS_MAX - foreign.len();
+        self.has(Rule::TenantTotals) && self.own_funds_of_books(books, asset).is_some_and(|funds| funds >= amount)
+            || self.funds_reach(books, payer, amount, locals_max, |id| self.granted_funds(id, payer, asset, 0, cx))
+            || self.funds_reach(books, payer, amount, locals_max, with_holds)
     }
 
     fn funds_reach(
         &self,
         books: &TenantBooks,
         payer: AccountId,
-        asset: Slot,
         amount: i128,
-        cx: &Context<'_>,
+        locals_max: usize,
         mut funds_of: impl FnMut(AccountId) -> i128,
     ) -> bool {
         let local: BTreeSet<AccountId> = self.books.local_accounts.within(books).take(ACCOUNTS_MAX + 1).collect();
-        let foreign: Vec<AccountId> = self.books.local_accounts.overlapping(books).take(ACCOUNTS_MAX + 1).collect();
-        if local.len() + foreign.len() > ACCOUNTS_MAX {
+        if local.len() > locals_max {
             return false;
         }
         let mut funds: i128 = local.iter().map(|id| funds_of(*id)).sum();
-        // The money that those accounts have created may be in the shared accounts.
-        funds += foreign.iter().map(|id| self.granted_funds(*id, payer, asset, 0, cx).min(0)).sum::<i128>();
-        let named = books.iter().flat_map(|prefix| {
-            self.named_accounts((Bound::Included(prefix), Bound::Unbounded))
-                .take_while(|(name, _)| name.is_within(prefix))
-        });
-        let others = named.map(|(_, it)| it.id).filter(|id| *id != payer);
+        let others = self.accounts_in(books).filter(|id| *id != payer);
         // The payer comes first, because it suffices unless the local accounts have debit balances.
         for id in std::iter::once(payer).chain(others).filter(|id| !local.contains(id)).take(ACCOUNTS_MAX) {
             if funds >= amount {
@@ -229,6 +250,14 @@ impl<P: BooksHooks> LedgerOf<P> {
             funds += funds_of(id).max(0);
         }
         funds >= amount
+    }
+
+    /// Returns the accounts that have a name within the books.
+    pub(super) fn accounts_in(&self, books: &TenantBooks) -> impl Iterator<Item = AccountId> {
+        books.iter().flat_map(|prefix| {
+            let named = self.named_accounts((Bound::Included(prefix), Bound::Unbounded));
+            named.take_while(|(name, _)| name.is_within(prefix)).map(|(_, account)| account.id)
+        })
     }
 
     /// Returns a balance's available amount plus the credit that was granted by someone who may create money. Unused

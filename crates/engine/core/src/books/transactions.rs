@@ -5,10 +5,12 @@ use super::hooks::BooksHooks;
 use super::records::Pending;
 use super::undo::PartFailure;
 use crate::base::{BalanceKey, Context, LedgerOf};
-use crate::command::{Leg, Transaction};
+use crate::codec::optional::Present;
+use crate::command::Transaction;
 use crate::event::{EventBody, LegChange, LegChanged};
 use crate::figures::Figure;
 use crate::rejection::Rejection;
+use crate::rules::Rule;
 use crate::table::Slot;
 use crate::types::{AccountId, Amount, AssetId, CommandId, Timestamp};
 
@@ -24,9 +26,12 @@ pub(crate) struct Route {
     pub asset: Slot,
 }
 
-/// What a transaction stores only after all its checks have passed, so that a rollback need not remove it.
+/// What a transaction's legs leave for its later steps. Holds and overdrafts are stored only after all checks have
+/// passed, so that a rollback need not remove them.
 #[derive(Debug, Default)]
 struct Deferred {
+    /// The part of the previous leg's amount that it did not move or reserve.
+    rest: Amount,
     /// The pending legs, each with the slot of its debit account.
     held: Vec<(Slot, Pending)>,
     overdrawn: Vec<BalanceKey>,
@@ -77,16 +82,24 @@ impl<P: BooksHooks> LedgerOf<P> {
         let number = index as u16 + 1;
         let (debit, credit) = self.resolve_leg(&new.legs, index, cx)?;
         let route = self.route(debit, credit, leg.asset, new.force)?;
-        let amount = self.amount_of(leg, debit);
+        let wanted = if leg.terms.takes_rest { deferred.rest } else { leg.amount };
+        let amount = if leg.terms.up_to { wanted.min(Amount(self.own_funds(debit, leg.asset).max(0))) } else { wanted };
+        deferred.rest = Amount(wanted.0 - amount.0);
         if !new.pending {
-            let funds = self.check_funds(route, amount, cx);
+            let in_deficit = new.allow_deficit && self.runs_deficit(route, amount, cx);
+            let funds =
+                if in_deficit { self.check_deficit(route, amount, cx) } else { self.check_funds(route, amount, cx) };
+            if in_deficit {
+                deferred.overdrawn.push(BalanceKey { account: debit, asset: leg.asset });
+            }
             if !new.force {
                 funds?;
                 self.check_position(credit, leg.asset, amount.0.into(), cx)?;
             } else if let Err(failure) = funds {
                 deferred.overdrawn.push(self.overdraw(failure, route.debtor, route.asset, amount.0)?);
             }
-            self.post_leg(route, immediate(id, number, [debit, credit], leg.asset, amount, new.force), cx);
+            let event = immediate(id, number, [debit, credit], leg.asset, amount, new.force);
+            self.post_leg(route, LegChanged { in_deficit, ..event }, cx);
             return Ok(());
         }
         let pending = Pending {
@@ -101,8 +114,9 @@ impl<P: BooksHooks> LedgerOf<P> {
             sequence: self.next_sequence(),
             leg: number,
             posted: Amount(0),
+            from_proceeds: Present(leg.terms.from_proceeds),
         };
-        self.reserve(route, amount, cx)?;
+        self.fund(route, &pending, amount, deferred.held.iter().map(|(_, leg)| leg), cx)?;
         self.check_room(&pending, deferred.held.iter().map(|(_, leg)| leg), cx)?;
         self.emit_leg(&pending, LegChange::Held, amount, cx);
         deferred.held.push((route.debtor, pending));
@@ -133,22 +147,18 @@ impl<P: BooksHooks> LedgerOf<P> {
         if debit == credit {
             return Err(Rejection::SameAccount);
         }
-        let debtor = self.payer(debit).or_else(|reason| if force { self.payee(debit) } else { Err(reason) });
+        let debtor = match self.payer(debit) {
+            Err(Rejection::AccountFrozen) if force && self.has(Rule::ForcePassesFreezes) => self.known_account(debit),
+            Err(_) if force => self.payee(debit),
+            payer => payer,
+        };
         let route = Route { asset: self.books.known_asset(asset)?, debtor: debtor?, creditor: self.payee(credit)? };
         self.check_allowed(route.creditor, asset)?;
         Ok(route)
     }
 
-    /// Returns the amount that a leg moves or reserves.
-    fn amount_of(&self, leg: &Leg, debit: AccountId) -> Amount {
-        if !leg.up_to {
-            return leg.amount;
-        }
-        leg.amount.min(Amount(self.own_funds(debit, leg.asset).max(0)))
-    }
-
     /// Checks that the debit account can spend or reserve an amount. A zero amount is always allowed.
-    fn check_funds(&self, route: Route, Amount(amount): Amount, cx: &Context<'_>) -> Result<(), Rejection> {
+    pub(super) fn check_funds(&self, route: Route, Amount(amount): Amount, cx: &Context<'_>) -> Result<(), Rejection> {
         match amount {
             ..0 => Err(Rejection::Overflow),
             0 => Ok(()),
@@ -164,14 +174,48 @@ impl<P: BooksHooks> LedgerOf<P> {
         self.emit(EventBody::LegChanged(event), cx);
     }
 
-    /// Reserves an amount in the debit account.
-    pub(super) fn reserve(&mut self, route: Route, amount: Amount, cx: &mut Context<'_>) -> Result<(), Rejection> {
+    /// Secures an amount that a leg of a hold adds. `leg` includes it. The amount is reserved in the debit account,
+    /// unless the `earlier` legs fund it.
+    pub(super) fn fund<'a>(
+        &mut self,
+        route: Route,
+        leg: &Pending,
+        amount: Amount,
+        earlier: impl Iterator<Item = &'a Pending>,
+        cx: &mut Context<'_>,
+    ) -> Result<(), Rejection> {
+        if leg.from_proceeds.0 && amount > Amount(0) {
+            return self.check_proceeds(leg, earlier, cx);
+        }
         self.check_funds(route, amount, cx)?;
         if amount > Amount(0) {
             let balance = self.balance_slot(route.debtor, route.asset);
             self.post(balance, 0, amount.0, cx);
         }
         Ok(())
+    }
+
+    /// Checks that the earlier legs of a hold bring a leg's debit account at least what the leg takes from it.
+    #[cold]
+    fn check_proceeds<'a>(
+        &self,
+        leg: &Pending,
+        earlier: impl Iterator<Item = &'a Pending>,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
+        let mut proceeds = 0;
+        for other in earlier.filter(|other| other.asset == leg.asset) {
+            if other.credit == leg.debit {
+                proceeds += i128::from(other.amount.0);
+            } else if other.debit == leg.debit && other.from_proceeds.0 {
+                proceeds -= i128::from(other.amount.0);
+            }
+        }
+        if proceeds >= leg.amount.0.into() {
+            return Ok(());
+        }
+        let figures = [Figure::Requested(leg.amount.0.into()), Figure::Maximum(proceeds)];
+        Err(self.explain_for(Rejection::AmountExceedsPending, leg.debit, leg.asset, figures, cx))
     }
 
     /// Checks a newly held amount against its payee's maximum balance. `earlier` are the amounts that the same command
@@ -238,5 +282,7 @@ pub(crate) const fn immediate(
         expires_at: None,
         forced,
         refunded: Amount(0),
+        in_deficit: false,
+        from_proceeds: false,
     }
 }

@@ -1,12 +1,12 @@
 //! Transfers. A transfer is either immediate, or pending until it is posted, is voided, or expires.
 
-use super::Books;
 use super::funds::Inflow;
 use super::hooks::BooksHooks;
 use super::pendings::PendingEntry;
 use super::records::Pending;
 use super::transactions::Route;
 use crate::base::{Context, LedgerOf};
+use crate::codec::optional::Present;
 use crate::command::{CommandKey, PostPending, Transfer, TransferMode, VoidPending};
 use crate::event::{EventBody, LegChange, PendingEnded, PendingPosted, Transferred};
 use crate::figures::Figure;
@@ -102,7 +102,7 @@ impl<P: BooksHooks> LedgerOf<P> {
     /// Posts a pending transfer. Neither side may be frozen, and the credit account must be allowed to hold the
     /// asset. These conditions are checked at the time of posting, even though they held when the amount was reserved.
     pub(crate) fn post_pending(&mut self, post: &PostPending, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let slot = self.books.find_pending(post.transfer, cx)?;
+        let slot = self.find_pending(post.transfer, cx)?;
         let pending = self.books.pendings.entries[slot].pending;
         let amount = post.amount.unwrap_or(pending.amount);
         if amount > pending.amount {
@@ -137,7 +137,7 @@ impl<P: BooksHooks> LedgerOf<P> {
 
     /// Voids a pending transfer. This also works for frozen accounts, because a reservation can always be released.
     pub(crate) fn void_pending(&mut self, void: &VoidPending, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let slot = self.books.find_pending(void.transfer, cx)?;
+        let slot = self.find_pending(void.transfer, cx)?;
         let ended = self.release_pending(slot, cx);
         self.emit(EventBody::PendingVoided(ended), cx);
         Ok(())
@@ -152,7 +152,7 @@ impl<P: BooksHooks> LedgerOf<P> {
         let of_debtor = self.books.accounts[debtor].pendings.iter(&self.books.pendings.of_debtor);
         let mut found: Vec<(Sequence, Slot)> = of_debtor
             .map(|slot| (&self.books.pendings.entries[slot].pending, slot))
-            .filter(|(pending, _)| pending.asset == asset && pending.amount > Amount(0))
+            .filter(|(pending, _)| pending.asset == asset && pending.reserved() > Amount(0))
             .map(|(pending, slot)| (pending.sequence, slot))
             .collect();
         found.sort_unstable();
@@ -195,6 +195,7 @@ impl<P: BooksHooks> LedgerOf<P> {
             sequence: self.next_sequence(),
             leg: 0,
             posted: Amount(0),
+            from_proceeds: Present(false),
         }
     }
 
@@ -205,15 +206,19 @@ impl<P: BooksHooks> LedgerOf<P> {
         self.post(balance, 0, -pending.amount.0, cx);
         PendingEnded { transfer: pending.id, amount: pending.amount }
     }
-}
 
-impl Books {
+    /// Returns whether an id whose key is forgotten is that of a pending transfer which ended after the key horizon.
+    pub(crate) fn has_ended_recently(&self, id: CommandId, cx: &Context<'_>) -> bool {
+        self.has(Rule::TransfersAgeFromEnd) && cx.history().end_of_old_transfer(id, cx.effects).is_some()
+    }
+
     fn find_pending(&self, id: CommandId, cx: &Context<'_>) -> Result<Slot, Rejection> {
-        if let Some(slot) = self.pendings.slot(id) {
+        if let Some(slot) = self.books.pendings.slot(id) {
             return Ok(slot);
         }
         let key = CommandKey::transfer(id);
-        let existed_before = cx.history().find(&key).is_some() || self.has_ended_pending(id);
+        let existed_before =
+            cx.history().find(&key).is_some() || self.books.has_ended_pending(id) || self.has_ended_recently(id, cx);
         Err(if existed_before { Rejection::TransferNotPending } else { Rejection::UnknownTransfer })
     }
 }
@@ -286,7 +291,11 @@ mod tests {
     fn frozen_account_can_void_but_not_post() {
         let mut exchange = Exchange::new();
         let held = reserve(&mut exchange, 100, None);
-        exchange.accept(Body::SetAccountState(SetAccountState { account: ANN, state: AccountState::Frozen }));
+        exchange.accept(Body::SetAccountState(SetAccountState {
+            account: ANN,
+            state: AccountState::Frozen,
+            lift: false,
+        }));
         let post = Body::PostPending(PostPending { transfer: held, amount: None });
         assert_eq!(exchange.expect_rejection(post), Rejection::AccountFrozen);
         exchange.accept(Body::VoidPending(VoidPending { transfer: held }));

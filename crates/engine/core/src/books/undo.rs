@@ -7,17 +7,18 @@ use super::Books;
 use super::hooks::BooksHooks;
 use super::pendings::PendingEntry;
 use crate::base::slots::Neighbours;
-use crate::base::{Context, LedgerOf};
+use crate::base::{BalanceKey, Context, LedgerOf};
 use crate::event::EffectsMark;
 use crate::rejection::Rejection;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::CommandId;
+use crate::types::{Amount, CommandId};
 
 /// A change to the books, other than to a balance's amounts.
 #[derive(Debug)]
 pub(super) enum BooksStep {
     BalanceAdded { owner: Slot },
+    OverdraftNoted { key: BalanceKey, before: Option<Amount> },
     PendingAdded { slot: Slot },
     PendingRemoved { slot: Slot, position: Neighbours, entry: PendingEntry },
 }
@@ -63,6 +64,7 @@ impl<P: BooksHooks> LedgerOf<P> {
             let key = (posting.account, posting.asset);
             let slot = self.books.balances.entries.slot(key).expect("every posting has a balance");
             self.books.balances.roll_back(slot, posting);
+            self.recount(slot);
         }
         cx.effects.rewind(mark);
         // Lots and positions go first, because they refer to balances.
@@ -73,8 +75,10 @@ impl<P: BooksHooks> LedgerOf<P> {
                     let last = self.books.balances.entries.len() - 1;
                     self.touch(Table::Balance, last);
                     self.books.accounts[owner].balances.remove(&mut self.books.balances.of_account, last);
+                    self.books.tenant_totals.remove(last);
                     self.books.balances.pop();
                 }
+                BooksStep::OverdraftNoted { key, before } => self.set_overdraft(key, before),
                 BooksStep::PendingAdded { slot } => _ = self.remove_pending(slot),
                 BooksStep::PendingRemoved { slot, position, entry } => self.put_pending_back(slot, position, entry),
             }

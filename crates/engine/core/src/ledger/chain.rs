@@ -154,7 +154,7 @@ mod tests {
         shop.propose(false, vec![Body::Transfer(transfer(ISSUER, ANN, GLUE, 1)); LOTS_MAX as usize]);
         let there_and_back = [[ANN, BOB], [BOB, ANN]].map(|accounts| {
             let [debit, credit] = accounts.map(AccountRef::Id);
-            Leg { debit, credit, asset: GLUE, amount: Amount(LOTS_MAX.into()), up_to: false }
+            Leg { debit, credit, asset: GLUE, amount: Amount(LOTS_MAX.into()), terms: Default::default() }
         });
         let transaction = |legs| {
             let legs = there_and_back.iter().cycle().take(legs).cloned().collect();

@@ -129,6 +129,11 @@ impl BooksHooks for AllParts {
     }
 
     #[inline]
+    fn caller_may_run_deficit(ledger: &Ledger, account: AccountId, cx: &Context<'_>) -> bool {
+        ledger.caller_may_run_deficit(account, cx)
+    }
+
+    #[inline]
     fn confining_books(ledger: &Ledger, name: &AccountName, cx: &Context<'_>) -> Option<Vec<AccountName>> {
         ledger.confining_books(name, cx)
     }

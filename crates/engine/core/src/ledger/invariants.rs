@@ -36,6 +36,7 @@ impl Ledger {
         self.check_balances(&held)?;
         self.books.check_sums()?;
         self.check_accounts()?;
+        self.check_tenant_totals()?;
         self.check_order_books()?;
         self.venue.check_market_controls()?;
         self.check_indications()?;

@@ -19,7 +19,7 @@ mod rewind;
 use crate::access::{Access, reused_key};
 use crate::base::{Application, Context};
 use crate::books::Books;
-use crate::command::{AddAuditEntry, Annotations, Body, Callers, Command, Proposal};
+use crate::command::{AddAuditEntry, Annotations, Body, Callers, Command, Proposal, TransferMode};
 use crate::event::{Effects, EventBody, Origin, Outcome, Right};
 use crate::header::TicketInTerm;
 use crate::history::ProposalHistory;
@@ -180,7 +180,12 @@ impl Ledger {
             return self.deny(&command.body, origin, missing_permission, cx);
         }
         // Only a hold can be the retry of a hold, so no other command pays for this lookup.
-        if matches!(&command.body, Body::Transaction(new) if new.pending) && self.outlives_its_key(command.id, cx) {
+        let is_old_hold = match &command.body {
+            Body::Transaction(new) => new.pending && self.outlives_its_key(command.id, cx),
+            Body::Transfer(new) => new.mode != TransferMode::Immediate && self.has_ended_recently(command.id, cx),
+            _ => false,
+        };
+        if is_old_hold {
             return cx.effects.outcomes.push(Outcome::IdReused { sequence: Sequence(0) });
         }
         let gateway_key = origin.gateway_key(command.annotations.as_deref());

@@ -101,6 +101,7 @@ impl Ledger {
         ledger.restore_markets_and_orders(&mut rows.venue, seed)?;
         ledger.restore_pendings(rows.pendings, seed)?;
         ledger.restore_pieces(source)?;
+        ledger.count_all_books();
         ledger.restore_venue(rows.venue)?;
         ledger.restore_production(rows.production)?;
         ledger.access.restore_access(rows.access)?;

@@ -30,7 +30,8 @@ impl Ledger {
             let asset = if order.side == Side::Buy { market.quote } else { market.base };
             Some((Hold::Order(order), asset, order.reserved))
         });
-        let pendings = self.pendings(account).map(|pending| (Hold::Pending(pending), pending.asset, pending.amount));
+        let pendings = self.pendings(account).filter(|pending| !pending.from_proceeds.0);
+        let pendings = pendings.map(|pending| (Hold::Pending(pending), pending.asset, pending.amount));
         let work_orders = self.plants.work_order_holds(account);
         let work_orders = work_orders.map(|(order, asset, amount)| (Hold::WorkOrder(order), asset, amount));
         let reports = self.report_holds(account).map(|(report, asset, amount)| (Hold::Report(report), asset, amount));

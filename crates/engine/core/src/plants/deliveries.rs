@@ -421,7 +421,7 @@ mod tests {
             credit: credit.clone(),
             asset: WHEEL,
             amount: Amount(*amount as i64),
-            up_to: false,
+            terms: Default::default(),
         };
         Body::Transaction(Transaction { legs: amounts.iter().map(leg).collect(), pending, ..Default::default() })
     }

@@ -182,7 +182,7 @@ mod tests {
         shop.accept(Body::CreateAccount(account));
         shop.accept(Body::DefinePlant(plant(2, &[more, ANN])));
         // A closed account cannot become a location, but an existing closed location does not prevent redefinition.
-        shop.accept(Body::SetAccountState(SetAccountState { account: more, state: AccountState::Closed }));
+        shop.accept(Body::SetAccountState(SetAccountState { account: more, state: AccountState::Closed, lift: false }));
         shop.accept(Body::DefinePlant(plant(2, &[more, ANN])));
         assert_eq!(shop.expect_rejection(Body::DefinePlant(plant(3, &[more]))), Rejection::AccountClosed);
     }

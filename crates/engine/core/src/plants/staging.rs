@@ -161,7 +161,7 @@ mod tests {
         let mut shop = Shop::stocked();
         shop.raise();
         shop.accept(to_yard(WHEEL, 15));
-        shop.accept(Body::SetAccountState(SetAccountState { account: YARD, state: AccountState::Frozen }));
+        shop.accept(Body::SetAccountState(SetAccountState { account: YARD, state: AccountState::Frozen, lift: false }));
         let id = shop.create(cart(7));
         assert_eq!(missing(&mut shop, id), [(WHEEL, 23), (AXLE, 2)]);
     }

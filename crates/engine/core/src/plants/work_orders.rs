@@ -459,10 +459,18 @@ mod tests {
         let before = books(&shop);
         let id = shop.release(cart(2));
         assert_eq!((shop.balance(SHELF, WHEEL).1, shop.ledger.holds(SHELF).count()), (8, 3));
-        shop.accept(Body::SetAccountState(SetAccountState { account: SHELF, state: AccountState::Frozen }));
+        shop.accept(Body::SetAccountState(SetAccountState {
+            account: SHELF,
+            state: AccountState::Frozen,
+            lift: false,
+        }));
         shop.accept(set(id, WorkOrderChange::Hold));
         shop.accept(set(id, WorkOrderChange::Cancel));
-        shop.accept(Body::SetAccountState(SetAccountState { account: SHELF, state: AccountState::Active }));
+        shop.accept(Body::SetAccountState(SetAccountState {
+            account: SHELF,
+            state: AccountState::Active,
+            lift: false,
+        }));
         assert_eq!(books(&shop), before);
         assert_eq!(shop.expect_rejection(set(id, WorkOrderChange::Cancel)), Rejection::WorkOrderNotOpen);
         assert_eq!(

@@ -1,6 +1,6 @@
 //! Reversing transactions.
 
-use crate::base::{Context, LedgerOf};
+use crate::base::{BalanceKey, Context, LedgerOf};
 use crate::books::{Inflow, STEPS_MAX, check_amounts, immediate};
 use crate::command::ReverseTransaction;
 use crate::event::{DeliverySource, EventBody, LegChange, LegChanged, LegReversed, UndoneDelivery};
@@ -64,10 +64,9 @@ impl<P: VenueHooks + PlantsHooks> LedgerOf<P> {
             }
             let route = ledger.route(credit, debit, asset, reverse.force)?;
             ledger.check_no_earlier_return((credit, asset), &trails[index].lots, cx)?;
-            let funds = ledger.check_undo([route.debtor, route.creditor], route.asset, amount.0, &trails[index], cx);
-            match funds
-                .and_then(|()| ledger.check_outflow(route.debtor, Some(route.creditor), route.asset, amount.0, cx))
-            {
+            let in_deficit = ledger.runs_deficit(route, amount, cx);
+            overdrawn.extend(in_deficit.then_some(BalanceKey { account: credit, asset }));
+            match ledger.check_funds_of_undo(route, amount, &trails[index], in_deficit, cx) {
                 Err(failure) if reverse.force => {
                     overdrawn.push(ledger.overdraw(failure, route.debtor, route.asset, amount.0)?)
                 }
@@ -79,7 +78,7 @@ impl<P: VenueHooks + PlantsHooks> LedgerOf<P> {
             let balances = [route.debtor, route.creditor].map(|owner| ledger.balance_slot(owner, route.asset));
             ledger.post_undo(balances, amount.0, &trails[index], cx);
             undone_demand.extend(demand[index].map(|change| (ledger.next_sequence(), change)));
-            ledger.emit(EventBody::LegChanged(event), cx);
+            ledger.emit(EventBody::LegChanged(LegChanged { in_deficit, ..event }), cx);
             Ok(())
         });
         reversed.map_err(|failure| cx.blame_leg(legs[failure.index].latest.leg, failure.reason))?;

@@ -1,7 +1,7 @@
 //! Reversing transfers.
 
-use crate::base::{Context, LedgerOf};
-use crate::books::Inflow;
+use crate::base::{BalanceKey, Context, LedgerOf};
+use crate::books::{Inflow, Route};
 use crate::command::{ReverseTransfer, Transfer};
 use crate::event::{EventBody, Reversible, TransferReversed};
 use crate::figures::Figure;
@@ -10,7 +10,7 @@ use crate::plants::{Journal, PlantsHooks, UndoTrail};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
-use crate::types::{Amount, CommandId};
+use crate::types::{Amount, CommandId, Sequence};
 use crate::venue::VenueHooks;
 
 impl<P: VenueHooks + PlantsHooks> LedgerOf<P> {
@@ -24,7 +24,13 @@ impl<P: VenueHooks + PlantsHooks> LedgerOf<P> {
         cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         let (original, back) = (reverse.original, &reverse.transfer);
-        let found = cx.history().reversible(original, cx.effects)?;
+        let entered = cx.history().entered(Original::Transfer(original), cx.effects).or_else(|| {
+            // A reversal cannot take over the id of the old transfer that it reverses.
+            let may_be_old = self.has(Rule::TransfersAgeFromEnd) && id != original;
+            let end = may_be_old.then(|| cx.history().end_of_old_transfer(original, cx.effects))??;
+            Some(Sequence(end.0 - 1))
+        });
+        let found = cx.history().reversible(original, entered.ok_or(Rejection::UnknownTransfer)?, cx.effects)?;
         // If the accounts or the asset do not match the original transfer, reject as for an unknown id, so that callers
         // cannot probe for other accounts' transfers.
         let found = found.filter(|it| (it.credit, it.debit, it.asset) == (back.debit, back.credit, back.asset));
@@ -94,10 +100,30 @@ impl<P: VenueHooks + PlantsHooks> LedgerOf<P> {
     ) -> Result<(), Rejection> {
         let amount = back.amount.0;
         let route = self.route_of(back)?;
-        self.check_undo([route.debtor, route.creditor], route.asset, amount, trail, cx)?;
-        self.check_outflow(route.debtor, Some(route.creditor), route.asset, amount, cx)?;
+        let in_deficit = self.runs_deficit(route, back.amount, cx);
+        self.check_funds_of_undo(route, back.amount, trail, in_deficit, cx)?;
         self.check_inflow(back.credit, back.asset, amount.into(), Inflow::HoldOrReversal, cx)?;
-        self.apply_transfer(id, back, route, cx, |ledger, balances, cx| ledger.post_undo(balances, amount, trail, cx))
+        self.apply_transfer(id, back, route, cx, |ledger, balances, cx| ledger.post_undo(balances, amount, trail, cx))?;
+        if in_deficit {
+            self.note_overdraft(BalanceKey { account: back.debit, asset: back.asset });
+        }
+        Ok(())
+    }
+
+    /// Checks that the account that pays back has the amount, or the units, of a reversal.
+    pub(super) fn check_funds_of_undo(
+        &self,
+        route: Route,
+        amount: Amount,
+        trail: &UndoTrail,
+        in_deficit: bool,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
+        if in_deficit {
+            return self.check_deficit(route, amount, cx);
+        }
+        self.check_undo([route.debtor, route.creditor], route.asset, amount.0, trail, cx)?;
+        self.check_outflow(route.debtor, Some(route.creditor), route.asset, amount.0, cx)
     }
 
     /// Posts a reversal that [`Self::check_undo`] has accepted: its quantity, its lots and its cost in positions.

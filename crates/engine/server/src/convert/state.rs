@@ -3,11 +3,11 @@
 use std::ops::RangeInclusive;
 
 use counterfoil_core::Ledger;
-use counterfoil_core::accounting::AssetTerms;
+use counterfoil_core::accounting::{AssetTerms, NormalBalance};
 use counterfoil_core::command::{OrderTerms, Pricing};
 use counterfoil_core::ledger::Hold;
 use counterfoil_core::ledger::records::{Account, Asset, Balance, Market, Order};
-use counterfoil_core::types::{AccountType, Amount, AssetId, CancelReason};
+use counterfoil_core::types::{AccountId, AccountType, Amount, AssetId, CancelReason};
 use counterfoil_proto::convert::accounting::date_text;
 use counterfoil_proto::convert::{ToWire, order_with_terms, unless_default, unsigned};
 use counterfoil_proto::v1 as pb;
@@ -86,7 +86,15 @@ pub fn account(ledger: &Ledger, account: &Account) -> pb::Account {
 #[must_use]
 pub fn balance(ledger: &Ledger, balance: &Balance) -> pb::Balance {
     let terms = ledger.asset_terms(balance.account, balance.asset);
-    balance_with_blocked(balance, terms, Some(ledger.blocked_stock(balance.account, balance.asset)))
+    let wire = balance_with_blocked(balance, terms, Some(ledger.blocked_stock(balance.account, balance.asset)));
+    pb::Balance { normal: Some(normal_balance(ledger, balance.account, balance.asset)), ..wire }
+}
+
+/// Converts a current balance on its account's normal side.
+#[must_use]
+pub fn normal_balance(ledger: &Ledger, account: AccountId, asset: AssetId) -> pb::NormalBalance {
+    let NormalBalance { posted, pending_in, pending_out, available } = ledger.normal_balance(account, asset);
+    pb::NormalBalance { asset_id: asset.0, posted, pending_in, pending_out, available }
 }
 
 /// Converts a balance with its quantity in expired or quarantined lots, if that is known.
@@ -106,6 +114,7 @@ pub fn balance_with_blocked(balance: &Balance, terms: AssetTerms, blocked: Optio
         version: balance.postings,
         may_issue: terms.may_issue,
         balance_max: terms.balance_max.map(|max| max.0),
+        normal: None,
     }
 }
 

@@ -22,13 +22,15 @@ pub(super) struct CurrentBalance {
     pub balance: Balance,
     blocked: u64,
     terms: AssetTerms,
+    normal: pb::NormalBalance,
     /// The balance's current lots. Set only if a past balance is requested and lots can be blocked in this account.
     lots: Option<Holdings>,
 }
 
 impl CurrentBalance {
     fn to_wire(&self) -> pb::Balance {
-        state::balance_with_blocked(&self.balance, self.terms, Some(self.blocked))
+        let balance = state::balance_with_blocked(&self.balance, self.terms, Some(self.blocked));
+        pb::Balance { normal: Some(self.normal), ..balance }
     }
 
     /// Copies a balance. `with_lots` adds what its past blocked quantity is derived from.
@@ -40,6 +42,7 @@ impl CurrentBalance {
         Self {
             balance: *balance,
             terms: ledger.asset_terms(account, asset),
+            normal: state::normal_balance(ledger, account, asset),
             blocked: ledger.blocked_stock(account, asset),
             lots: (with_lots && is_blockable()).then(lots),
         }

@@ -97,8 +97,17 @@ impl Queries {
             holds.truncate(HOLDS_MAX);
             let account = Some(account);
             let trading_limits = ledger.trading_limits(id).map(|it| it.to_wire()).collect();
+            let expected = ledger.expected_assets(id).map(|asset| state::normal_balance(ledger, id, asset)).collect();
             let position = None;
-            Some(pb::GetAccountResponse { account, balances, holds, holds_truncated, position, trading_limits })
+            Some(pb::GetAccountResponse {
+                account,
+                balances,
+                holds,
+                holds_truncated,
+                position,
+                trading_limits,
+                expected,
+            })
         };
         let state_read = self.reads.inspect(consistency, find).await?;
         let response = state_read.value.ok_or_else(|| no_account(id))?;

@@ -14,6 +14,7 @@ use crate::paging::{Cursor, PageQuery};
 use counterfoil_core::command::{CommandKey, Scope, TransferMode};
 use counterfoil_core::event::EventBody;
 use counterfoil_core::reply::Summary;
+use counterfoil_core::rules::Rule;
 use counterfoil_core::types::{AccountId, CommandId, Sequence};
 use counterfoil_core::{Ledger, Record};
 use counterfoil_proto::convert::{ToWire, event, id_bytes, keys, request, result};
@@ -32,7 +33,7 @@ impl Queries {
         let state_read = self.reads.inspect(consistency, move |ledger| TransferLookup::of(ledger, id)).await?;
         let (lookup, viewer) = (state_read.value, Viewer::of(&caller)?);
         let read = move |reading: &HistoryReader| {
-            let Some(entered) = lookup.entered(reading)? else { return Ok(None) };
+            let Some(entered) = lookup.transfer_entered(reading)? else { return Ok(None) };
             let mut events = EventReader::new(reading);
             let record = events.record(entered)?;
             // A transfer that is still pending has no later events, so the search can end at the event that created it.
@@ -193,12 +194,13 @@ pub(super) struct TransferLookup {
     pending: Option<Sequence>,
     horizon: Sequence,
     last: Sequence,
+    level: u32,
 }
 
 impl TransferLookup {
     pub(super) fn of(ledger: &Ledger, id: CommandId) -> Self {
         let pending = ledger.pending(id).or_else(|| ledger.pending_legs(id).next()).map(|it| it.sequence);
-        Self { id, pending, horizon: ledger.horizons().keys, last: ledger.sequence() }
+        Self { id, pending, horizon: ledger.horizons().keys, last: ledger.sequence(), level: ledger.feature_level() }
     }
 
     /// Returns an event of the command that created the transfer or transaction, or `None` if the id is unknown or has
@@ -212,11 +214,23 @@ impl TransferLookup {
 
     /// Like [`Self::entered`], but also finds a hold whose last change is within the key window.
     pub(super) fn transaction_entered(&self, reading: &HistoryReader) -> Result<Option<Sequence>, ReadFault> {
+        self.entered_or_changed(reading, HistoryKey::ChangesOfTransaction(self.id))
+    }
+
+    /// Like [`Self::entered`], but also finds a pending transfer that has ended within the key window.
+    fn transfer_entered(&self, reading: &HistoryReader) -> Result<Option<Sequence>, ReadFault> {
+        if self.level < Rule::TransfersAgeFromEnd.since() {
+            return self.entered(reading);
+        }
+        self.entered_or_changed(reading, HistoryKey::EndOf(self.id))
+    }
+
+    fn entered_or_changed(&self, reading: &HistoryReader, changes: HistoryKey) -> Result<Option<Sequence>, ReadFault> {
         let entered = self.entered(reading)?;
         if entered.is_some() || self.horizon == Sequence(0) || self.horizon >= self.last {
             return Ok(entered);
         }
-        match reading.last_in(HistoryKey::ChangesOfTransaction(self.id), self.horizon.plus(1)..=self.last)? {
+        match reading.last_in(changes, self.horizon.plus(1)..=self.last)? {
             Some(change) => reading.transfer_as_of(self.id, change),
             None => Ok(None),
         }

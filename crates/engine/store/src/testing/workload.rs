@@ -147,7 +147,7 @@ fn transfer(debit: AccountId, credit: AccountId, asset: AssetId, amount: i64, mo
 /// Returns commands that halt the market and freeze an account, and then immediately undo both.
 fn halt(index: u64) -> Vec<Command> {
     let phase = |phase| Body::SetMarketPhase(SetMarketPhase { market: MARKET, phase });
-    let state = |state| Body::SetAccountState(SetAccountState { account: AccountId(1), state });
+    let state = |state| Body::SetAccountState(SetAccountState { account: AccountId(1), state, lift: false });
     let terms = SetAccountAsset {
         account: AccountId(2),
         asset: MONEY,

@@ -96,6 +96,7 @@ fn transaction_command(first: &api::LegChanged, record: &api::Record) -> Option<
             effective_date,
         })),
         (Change::Posted | Change::Held, _) => Body::Transaction(api::Transaction {
+            allow_deficit: legs.iter().any(|leg| leg.in_deficit),
             legs: legs.into_iter().map(leg).collect(),
             memo,
             reference,
@@ -125,8 +126,8 @@ fn transaction_command(first: &api::LegChanged, record: &api::Record) -> Option<
 
 /// Returns a leg that moves exactly the event's amount. This also reproduces a leg whose amount was a maximum.
 fn leg(it: &api::LegChanged) -> api::Leg {
-    let api::LegChanged { debit_account_id, credit_account_id, asset_id, amount, .. } = *it;
-    api::Leg { debit_account_id, credit_account_id, asset_id, amount, ..api::Leg::default() }
+    let api::LegChanged { debit_account_id, credit_account_id, asset_id, amount, from_proceeds, .. } = *it;
+    api::Leg { debit_account_id, credit_account_id, asset_id, amount, from_proceeds, ..api::Leg::default() }
 }
 
 /// Returns the number of seconds from `now` until the leg expires. If that is not a whole number, this command did not

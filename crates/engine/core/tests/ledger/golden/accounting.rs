@@ -5,7 +5,7 @@ use std::fmt::Write;
 use counterfoil_core::Ledger;
 use counterfoil_core::command::{
     AccountDescription, AccountRef, Annotations, BalanceCondition, Body, ClosePeriod, CreateAccount, DescribeAccount,
-    IncreaseTransaction, Leg, PostTransaction, ReverseTransaction, Transaction, VoidTransaction,
+    IncreaseTransaction, Leg, LegTerms, PostTransaction, ReverseTransaction, Transaction, VoidTransaction,
 };
 use counterfoil_core::decimal;
 use counterfoil_core::event::{EventBody, LegChange, LegChanged};
@@ -132,15 +132,18 @@ impl Parser<'_, '_> {
         let mut legs = Vec::new();
         while legs.is_empty() || self.eat("and") {
             let (debit, credit, up_to) = (self.account_ref()?, self.account_ref()?, self.eat("up-to"));
-            let (amount, asset) = self.money()?;
-            legs.push(Leg { debit, credit, asset, amount, up_to });
+            let takes_rest = self.eat("rest");
+            let (amount, asset) = if takes_rest { (Amount(0), self.known_asset()?.id) } else { self.money()? };
+            let terms = LegTerms { up_to, takes_rest, from_proceeds: self.eat("from-proceeds") };
+            legs.push(Leg { debit, credit, asset, amount, terms });
         }
         let expires_after = self.lifetime()?;
         let mut conditions = Vec::new();
         while self.eat("if") {
             conditions.push(self.condition()?);
         }
-        Ok(Body::Transaction(Transaction { legs, pending, expires_after, conditions, force: self.eat("force") }))
+        let (force, allow_deficit) = (self.eat("force"), self.eat("allow-deficit"));
+        Ok(Body::Transaction(Transaction { legs, pending, expires_after, conditions, force, allow_deficit }))
     }
 
     fn condition(&mut self) -> Result<BalanceCondition> {
@@ -208,6 +211,8 @@ fn leg_changed(leg: &LegChanged, names: &Names) -> String {
         let _ = write!(line, ", {held} held");
     }
     line.extend(leg.forced.then_some(", forced"));
+    line.extend(leg.in_deficit.then_some(", in deficit"));
+    line.extend(leg.from_proceeds.then_some(", from proceeds"));
     line.extend(leg.expires_at.map(|at| format!(" until {}s", (at.0 - START.0) / SECOND)));
     line
 }

@@ -201,7 +201,7 @@ impl<'a, 'n> Parser<'a, 'n> {
     }
 
     fn account_state(&mut self, state: AccountState) -> Result<Body> {
-        Ok(Body::SetAccountState(SetAccountState { account: self.known_account()?, state }))
+        Ok(Body::SetAccountState(SetAccountState { account: self.known_account()?, state, lift: self.eat("lift") }))
     }
 
     fn account_asset(&mut self, allowed: bool) -> Result<Body> {

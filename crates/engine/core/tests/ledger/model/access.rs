@@ -410,6 +410,15 @@ impl Model {
             .map(|it| vec![it.clone()])
     }
 
+    pub(super) fn may_run_deficit(&self, id: AccountId) -> bool {
+        let may = |role, over| self.access.may(self.caller, role, over);
+        let keeps_books = self.accounts[&id].local_to.is_some() && may(Role::Operator, Over::Account(id));
+        !self.access.enabled
+            || keeps_books
+            || may(Role::Operator, Over::Everything)
+            || may(Role::Controller, Over::Account(id))
+    }
+
     pub(super) fn may_trade(&self, account: AccountId) -> bool {
         !self.access.enabled || self.access.may(self.caller, Role::Trader, Over::Account(account))
     }

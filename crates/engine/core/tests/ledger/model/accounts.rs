@@ -71,8 +71,10 @@ impl Model {
     pub(super) fn create_account(&mut self, new: &CreateAccount) -> Vec<EventBody> {
         let account =
             if new.account == AccountId(0) { AccountId(ASSIGNED_FROM + self.sequence + 1) } else { new.account };
-        let name =
-            new.description.as_ref().and_then(|it| it.name.as_ref()).filter(|_| new.issuer || new.is_debit_normal());
+        let kind = new.description.as_ref().and_then(|it| it.kind);
+        let holds_earnings = self.level >= 5 && matches!(kind, Some(AccountType::Revenue | AccountType::Equity));
+        let may_owe = new.issuer || new.is_debit_normal() || holds_earnings;
+        let name = new.description.as_ref().and_then(|it| it.name.as_ref()).filter(|_| may_owe);
         let local_to = name.and_then(|name| self.confining_books(name));
         let opened_on = (self.level >= 5).then_some(Day::of(self.time));
         self.accounts.insert(account, Account { local_to, opened_on, ..Account::new(new) });

@@ -36,7 +36,7 @@ impl Model {
             rejections.push(Rejection::AccountClosed);
         }
         let collects = self.markets.iter().any(|(market, _)| market.fee_account == set.account);
-        if set.state != AccountState::Active && collects {
+        if set.state != AccountState::Active && !set.lift && collects {
             rejections.push(Rejection::AccountInUse);
         }
         let mut own = self.balances.iter().filter(|((account, _), _)| *account == set.account);
@@ -134,14 +134,23 @@ impl Model {
             Body::ClosePeriod(close) => vec![self.close_period(close)],
             Body::SetAccountState(set) => {
                 let mut events = Vec::new();
-                if ![AccountState::Active, AccountState::Closed].contains(&set.state) {
+                if !set.lift && ![AccountState::Active, AccountState::Closed].contains(&set.state) {
                     self.cancel_all(|order| order.new.account == set.account, CancelReason::AccountFrozen, &mut events);
                 }
                 let state = &mut self.accounts.get_mut(&set.account).expect("checked").state;
                 let is_one_sided = matches!(set.state, AccountState::DebitsFrozen | AccountState::CreditsFrozen);
                 let adds_up = is_one_sided && ![AccountState::Active, set.state].contains(state);
-                *state = if adds_up { AccountState::Frozen } else { set.state };
-                events.push(EventBody::AccountStateSet(SetAccountState { state: *state, ..*set }));
+                *state = match (set.lift, *state, set.state) {
+                    (false, ..) if adds_up => AccountState::Frozen,
+                    (false, _, requested) => requested,
+                    (true, AccountState::Frozen, AccountState::DebitsFrozen) => AccountState::CreditsFrozen,
+                    (true, AccountState::Frozen, AccountState::CreditsFrozen) => AccountState::DebitsFrozen,
+                    (true, current, lifted) if [current, AccountState::Frozen].contains(&lifted) => {
+                        AccountState::Active
+                    }
+                    (true, current, _) => current,
+                };
+                events.push(EventBody::AccountStateSet(SetAccountState { state: *state, lift: false, ..*set }));
                 events
             }
             Body::SetAccountAsset(set) => {

@@ -11,6 +11,10 @@ impl Account {
         matches!(self.kind, Some(AccountType::Asset | AccountType::Expense))
     }
 
+    pub fn holds_earnings(&self) -> bool {
+        matches!(self.kind, Some(AccountType::Revenue | AccountType::Equity))
+    }
+
     pub fn is_unlimited(&self, balance: Balance) -> bool {
         balance.may_issue.unwrap_or(self.issuer || self.is_debit_normal() && balance.credit == 0)
     }
@@ -25,7 +29,11 @@ impl Balance {
 impl Model {
     pub(super) fn check_sides(&self, debit: AccountId, credit: AccountId, rejections: &mut Vec<Rejection>) {
         for (id, harmless) in [(debit, AccountState::CreditsFrozen), (credit, AccountState::DebitsFrozen)] {
-            let passes = |state| state == harmless || self.is_forced && state == AccountState::DebitsFrozen;
+            let is_seized =
+                |state| self.level >= 5 && harmless == AccountState::CreditsFrozen && state == AccountState::Frozen;
+            let passes = |state| {
+                state == harmless || self.is_forced && (state == AccountState::DebitsFrozen || is_seized(state))
+            };
             if self.accounts.get(&id).is_none_or(|account| !passes(account.state)) {
                 self.check_active(id, rejections);
             }
@@ -62,7 +70,9 @@ impl Model {
             return;
         }
         let is_supply = !is_reversal && self.supplies([debit, credit], asset);
+        let in_deficit = (is_reversal || self.allows_deficit) && self.runs_deficit(debit, asset, amount);
         if !is_supply
+            && !in_deficit
             && !bookkeeping.is_some_and(|account| {
                 self.type_allows_debit(account, asset) && account.is_unlimited(self.balance(debit, asset))
             })
@@ -70,6 +80,16 @@ impl Model {
             self.check_spend(debit, asset, amount, rejections);
         }
         self.check_outflow(debit, Some(credit), asset, amount, rejections);
+    }
+
+    /// Returns whether a debit takes a revenue or equity account below zero, and the caller may do that.
+    pub(super) fn runs_deficit(&self, id: AccountId, asset: AssetId, amount: i128) -> bool {
+        let Some(account) = self.accounts.get(&id).filter(|_| self.level >= 5) else { return false };
+        let terms = self.balance(id, asset);
+        let is_money = self.is_of_kind(asset, AssetKind::Currency) && self.items.iter().all(|item| item.asset != asset);
+        let has_no_terms = !account.issuer && (terms.credit, terms.may_issue) == (0, None);
+        let exceeds = amount > 0 && amount > terms.funds();
+        account.holds_earnings() && is_money && has_no_terms && exceeds && self.may_run_deficit(id)
     }
 
     pub(super) fn is_of_kind(&self, asset: AssetId, kind: AssetKind) -> bool {
@@ -134,7 +154,8 @@ impl Model {
     fn held_within(&self, books: &[AccountName], account: AccountId, asset: AssetId) -> i128 {
         let transfers =
             self.pending.iter().map(|it| &it.transfer).map(|it| (it.debit, it.asset, it.credit, it.amount.0));
-        let legs = self.holds().flat_map(|(_, hold)| &hold.legs).map(|it| (it.debit, it.asset, it.credit, it.held));
+        let legs =
+            self.holds().flat_map(|(_, hold)| &hold.legs).map(|it| (it.debit, it.asset, it.credit, it.reserved()));
         let own = transfers.chain(legs).filter(|it| (it.0, it.1) == (account, asset) && self.is_within(it.2, books));
         own.map(|it| i128::from(it.3)).sum()
     }

@@ -191,6 +191,10 @@ pub struct Model {
     pub undo: undo::Undo,
     /// Whether the current command is forced.
     pub is_forced: bool,
+    /// Whether the current transaction allows a deficit.
+    pub allows_deficit: bool,
+    /// Whether the current leg runs one.
+    pub in_deficit: bool,
     /// The version of each balance, which counts its postings.
     pub versions: BTreeMap<(AccountId, AssetId), u64>,
     /// The balances that the current record has posted to.

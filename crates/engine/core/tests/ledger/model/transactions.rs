@@ -45,6 +45,7 @@ pub struct Leg {
     /// Whether a refund stood after the last reversal while the leg was pending.
     has_early_refund: bool,
     restored_on: Option<Day>,
+    from_proceeds: bool,
 }
 
 impl Leg {
@@ -60,7 +61,12 @@ impl Leg {
             refunded: [0; 2],
             has_early_refund: false,
             restored_on: None,
+            from_proceeds: false,
         }
+    }
+
+    pub fn reserved(&self) -> i64 {
+        if self.from_proceeds { 0 } else { self.held }
     }
 
     /// Returns the leg's entry in a command's list of amounts.
@@ -125,24 +131,30 @@ impl Model {
 
     fn attempt(mut self, apply: impl FnOnce(&mut Self) -> Events) -> (Self, Events) {
         let events = apply(&mut self);
-        self.is_forced = false;
+        (self.is_forced, self.allows_deficit, self.in_deficit) = (false, false, false);
         (self, events)
     }
 
     fn transaction(&mut self, id: CommandId, new: &command::Transaction) -> Events {
         let expires_at = self.expiry(new.expires_after).filter(|_| new.pending);
-        self.is_forced = new.force;
+        (self.is_forced, self.allows_deficit) = (new.force, new.allow_deficit && !new.pending);
         check(new.conditions.iter().flat_map(|it| self.version_failures(it)).collect(), None)?;
         self.add_transaction(id, new.pending, expires_at);
-        let mut events = Vec::new();
+        let (mut events, mut wanted) = (Vec::new(), 0);
         for (number, given) in (1..).zip(&new.legs) {
             let (Some(debit), Some(credit)) = (self.account_of(&given.debit), self.account_of(&given.credit)) else {
                 return Err((vec![Rejection::UnknownAccount], Some(number)));
             };
             let available = self.unheld(debit, given.asset).max(0) as i64;
-            let amount = if given.up_to { given.amount.0.min(available) } else { given.amount.0 };
-            let leg = Leg::new(number, debit, credit, given.asset);
-            self.check_leg(&leg, amount, false)?;
+            if !given.terms.takes_rest {
+                wanted = given.amount.0;
+            }
+            let amount = if given.terms.up_to { wanted.min(available) } else { wanted };
+            wanted -= amount;
+            let from_proceeds = new.pending && given.terms.from_proceeds;
+            let leg = Leg { from_proceeds, ..Leg::new(number, debit, credit, given.asset) };
+            self.check_addition(id, &leg, amount)?;
+            self.in_deficit = self.allows_deficit && self.runs_deficit(debit, given.asset, amount.into());
             self.check_leg_receiver(&leg, if new.pending || new.force { 0 } else { amount })?;
             self.transactions.get_mut(&id).expect("added").legs.push(leg);
             let change = if new.pending { LegChange::Held } else { LegChange::Posted };
@@ -170,9 +182,14 @@ impl Model {
             let amount = leg.listed(&post.amounts).unwrap_or(leg.held);
             require(amount <= leg.held, Rejection::AmountExceedsPending, Some(leg.number))?;
             if amount > 0 {
-                // The amount is already reserved, so it needs no further funds.
+                // A reserved amount needs no further funds.
                 self.check_leg(&leg, 0, false)?;
                 check(Vec::from_iter(self.capture_exceeds(leg.credit, leg.asset, amount.into())), Some(leg.number))?;
+                if leg.from_proceeds {
+                    let mut rejections = Vec::new();
+                    self.check_debit([leg.debit, leg.credit], leg.asset, amount.into(), false, &mut rejections);
+                    check(rejections, Some(leg.number))?;
+                }
             }
             self.change_leg(post.transaction, leg.number, change, amount, &mut events)?;
         }
@@ -189,7 +206,7 @@ impl Model {
         for leg in legs {
             let amount = leg.listed(&increase.amounts).unwrap_or(0);
             if amount > 0 {
-                self.check_leg(&leg, amount, false)?;
+                self.check_addition(increase.transaction, &leg, amount)?;
             }
             self.change_leg(increase.transaction, leg.number, LegChange::Increased, amount, &mut events)?;
         }
@@ -260,6 +277,7 @@ impl Model {
                 let left = leg.posted - leg.reversed;
                 undone.push((original, left - amount..left, record + events.len() as u64));
             }
+            self.in_deficit = self.runs_deficit(back.debit, back.asset, amount.into());
             self.transactions.get_mut(&id).expect("added").legs.push(back);
             self.change_leg(id, leg.number, LegChange::Posted, amount, &mut events)?;
         }
@@ -369,6 +387,25 @@ impl Model {
         self.holds().find(|(other, _)| *other == id).map(|(_, it)| it.legs.clone()).ok_or((vec![reason], None))
     }
 
+    /// Checks an amount that is added to a leg of a transaction.
+    fn check_addition(&self, id: CommandId, leg: &Leg, amount: i64) -> Result<(), Failure> {
+        if !leg.from_proceeds {
+            return self.check_leg(leg, amount, false);
+        }
+        self.check_leg(leg, 0, false)?;
+        let earlier =
+            || self.transactions[&id].legs.iter().filter(|it| it.number < leg.number && it.asset == leg.asset);
+        let received: i128 = earlier().filter(|it| it.credit == leg.debit).map(|it| i128::from(it.held)).sum();
+        let paid: i128 =
+            earlier().filter(|it| it.debit == leg.debit).map(|it| i128::from(it.held - it.reserved())).sum();
+        let is_funded = amount == 0 || paid + i128::from(leg.held) + i128::from(amount) <= received;
+        require(is_funded, Rejection::AmountExceedsPending, Some(leg.number))?;
+        check(
+            Vec::from_iter(self.exceeds_max(leg.credit, leg.asset, amount.into()).filter(|_| amount > 0)),
+            Some(leg.number),
+        )
+    }
+
     /// Checks a leg's accounts and asset, and that the debit account can spend `amount`.
     fn check_leg(&self, leg: &Leg, amount: i64, is_reversal: bool) -> Result<(), Failure> {
         let mut rejections = Vec::new();
@@ -419,7 +456,7 @@ impl Model {
             LegChange::Settled => (leg.posted, leg.held) = (leg.posted + amount, 0),
             LegChange::Voided | LegChange::Expired => leg.held = 0,
         }
-        let Leg { debit, credit, asset, posted, held, .. } = *leg;
+        let (Leg { debit, credit, asset, posted, held, from_proceeds, .. }, reserved) = (*leg, leg.reserved());
         // The event omits the refunds from below feature level 4.
         let reversed = if is_item { before.reversed } else { 0 };
         if posted > before.posted {
@@ -430,7 +467,7 @@ impl Model {
         }
         transaction.entries.push((number, self.date, posted - before.posted));
         transaction.postings.push((number, before.posted - reversed, posted - reversed, self.date));
-        self.change(debit, asset, (before.posted - posted).into(), (held - before.held).into());
+        self.change(debit, asset, (before.posted - posted).into(), (reserved - before.reserved()).into());
         self.change(credit, asset, (posted - before.posted).into(), 0);
         let (transaction, leg, [amount, posted, held]) = (id, number, [amount, posted, held].map(Amount));
         EventBody::LegChanged(LegChanged {
@@ -446,6 +483,8 @@ impl Model {
             expires_at,
             forced: self.is_forced,
             refunded: Amount(refunded),
+            in_deficit: self.in_deficit,
+            from_proceeds,
         })
     }
 }

@@ -77,7 +77,7 @@ impl Model {
         let mut pending: Vec<(u64, CommandId, i64)> = own.map(|it| (it.since, it.id, it.transfer.amount.0)).collect();
         for (id, hold) in self.holds() {
             let held: i64 =
-                hold.legs.iter().filter(|leg| (leg.debit, leg.asset) == (from, asset)).map(|leg| leg.held).sum();
+                hold.legs.iter().filter(|leg| (leg.debit, leg.asset) == (from, asset)).map(|leg| leg.reserved()).sum();
             pending.extend((held > 0).then_some((hold.since, id, held)));
         }
         pending.sort_unstable();

@@ -306,7 +306,7 @@ fn transfer_command(rng: &mut Rng, fold: &Fold, oracle: &Oracle) -> Option<Body>
         credit: AccountRef::Id(credit),
         asset,
         amount,
-        up_to: true,
+        terms: counterfoil_core::command::LegTerms { up_to: true, ..Default::default() },
     };
     Some(match rng.below(9) {
         1 if let Some((item, holder, _, quantity)) = some(rng, oracle.deliveries()) => {

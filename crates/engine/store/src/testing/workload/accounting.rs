@@ -28,7 +28,7 @@ pub(super) fn command(index: u64) -> Command {
         credit: credit.clone(),
         asset,
         amount: Amount(amount),
-        up_to: false,
+        terms: Default::default(),
     };
     let fund = leg(&AccountRef::Id(ISSUER), &wallet, MONEY, 500);
     let pay = |asset, amount| leg(&wallet, &AccountRef::Id(merchant), asset, amount);

@@ -158,6 +158,9 @@ fn past_form(query: &Query, past: Option<&(u64, Vec<pb::Balance>)>, assets: &Ass
 fn balances(balances: &[pb::Balance], assets: &Assets, account: &pb::Account) -> Html {
     let (account_id, side) = (account.account_id, account.normal_side());
     let any_blocked = balances.iter().any(|balance| balance.blocked != 0);
+    let headings = if any_blocked { "Blocked: | Posted:" } else { "Posted:" };
+    // The ledger does not know the incoming holds of a past balance, which the available amount can depend on.
+    let is_current = balances.iter().all(|balance| balance.normal.is_some());
     html! {
         @if balances.iter().any(|balance| balance.blocked_unknown) {
             p.quiet { "The blocked quantity is unknown: finding it would require reading more than 400,000 events." }
@@ -167,10 +170,10 @@ fn balances(balances: &[pb::Balance], assets: &Assets, account: &pb::Account) ->
         } @else {
             div.table {
                 table {
-                    @if any_blocked {
-                        (head("Asset | Available: | Reserved: | Blocked: | Settled:"))
+                    @if is_current {
+                        (head(&format!("Asset | Available: | Pending in: | Pending out: | {headings}")))
                     } @else {
-                        (head("Asset | Available: | Reserved: | Settled:"))
+                        (head(&format!("Asset | Reserved: | {headings}")))
                     }
                     tbody {
                         @for balance in balances {
@@ -186,10 +189,13 @@ fn balances(balances: &[pb::Balance], assets: &Assets, account: &pb::Account) ->
                                         " " span.tag { "credit balance up to " (assets.amount(balance.asset_id, max)) }
                                     }
                                 }
-                                td.number {
-                                    strong { (assets.amount(balance.asset_id, on_normal_side(balance.available, side))) }
+                                @if let Some(normal) = balance.normal.filter(|_| is_current) {
+                                    td.number { strong { (assets.amount(balance.asset_id, normal.available)) } }
+                                    td.number { (assets.amount(balance.asset_id, normal.pending_in)) }
+                                    td.number { (assets.amount(balance.asset_id, normal.pending_out)) }
+                                } @else {
+                                    td.number { (assets.amount(balance.asset_id, balance.reserved)) }
                                 }
-                                td.number { (assets.amount(balance.asset_id, balance.reserved)) }
                                 @if any_blocked {
                                     td.number { (assets.amount(balance.asset_id, balance.blocked)) }
                                 }

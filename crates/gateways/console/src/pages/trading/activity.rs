@@ -1,6 +1,5 @@
 //! An account's position, balances, open orders and fills in one market.
 
-use counterfoil_client::accounting::on_normal_side;
 use counterfoil_proto::v1 as pb;
 use maud::{Html, html};
 use tonic::Status;
@@ -240,7 +239,7 @@ fn balances(balances: &[pb::Balance], account: &pb::Account, instrument: &Instru
                         tr {
                             @let url = format!("/accounts/{}?asset={}#postings", account.account_id, asset.asset_id);
                             td.name { a href=(url) { (asset.code) } }
-                            td.number { (amount(on_normal_side(balance.available, account.normal_side()))) }
+                            td.number { (amount(balance.normal.map_or(balance.available, |it| it.available).into())) }
                             td.number { (amount(balance.reserved.into())) }
                         }
                     }
