@@ -98,6 +98,7 @@ CASES: dict[str, Case] = {
     "IncreaseTransaction": lambda node: hold(node) | {"amounts": [20]},
     "ReverseTransaction": lambda node: {"original_id": node.run(state.transaction(ANN, BOB)).id},
     "ClosePeriod": after([command("ClosePeriod", reopen=True)], {"through_date": date(-1)}),
+    "MarkClosingEntry": lambda node: {"entry_id": node.run(state.transaction(ANN, BOB)).id},
     "SetKeyWindow": {"seconds": 86_400},
     # Access control
     "SetRole": lambda node: state.grant(f"user-{node.new_number()}", account_id=ANN)[1],

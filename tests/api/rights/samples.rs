@@ -164,6 +164,7 @@ fn accounting_commands(Objects { hold, payment, .. }: &Objects) -> Vec<Body> {
             ..Default::default()
         })),
         Body::ClosePeriod(pb::ClosePeriod { through_date: "2020-12-31".to_owned(), reopen: false }),
+        Body::MarkClosingEntry(pb::MarkClosingEntry { entry_id: payment.clone(), ordinary: false }),
         Body::SetPrefixRole(pb::SetPrefixRole { principal, role, name_prefix, granted: true }),
     ]
 }

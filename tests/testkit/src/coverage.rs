@@ -150,6 +150,7 @@ impl Coverage {
                 | EventBody::LegReversed(_)
                 | EventBody::LegRejected(_)
                 | EventBody::PeriodClosed(_)
+                | EventBody::ClosingEntryMarked(_)
                 | EventBody::Annotated(_) => self.see(event.body.name()),
                 EventBody::AuctionExtended(it) if it.price.is_none() => self.see("AuctionExtended at random"),
                 EventBody::TradeReported(it) => self.see(&format!("TradeReported {:?}", it.state)),

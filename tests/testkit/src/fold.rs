@@ -446,6 +446,7 @@ impl Fold {
             | EventBody::LegReversed(_)
             | EventBody::LegRejected(_)
             | EventBody::PeriodClosed(_)
+            | EventBody::ClosingEntryMarked(_)
             | EventBody::Annotated(_) => self.accounting_event(command, body, postings),
             _ => self.production_event(sequence, body, postings),
         }

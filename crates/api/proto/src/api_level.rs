@@ -46,6 +46,9 @@ pub enum Change {
     ImportsFollowCalendar,
     /// HTTP refuses an `Idempotency-Key` header that it cannot apply. Previously a key in the body made it ignore the header.
     IdempotencyKeyChecked,
+    /// An income statement omits only marked closing entries. Previously it also omitted each entry that emptied revenue
+    /// and expense accounts into equity.
+    ClosingEntriesMarked,
 }
 
 impl Change {
@@ -61,7 +64,7 @@ impl Change {
             | Self::CurrencyScaleRequired
             | Self::ImportsStopAtExtras
             | Self::ImportsFollowCalendar => 4,
-            Self::IdempotencyKeyChecked => 5,
+            Self::IdempotencyKeyChecked | Self::ClosingEntriesMarked => 5,
         }
     }
 }

@@ -40,7 +40,7 @@ use crate::types::{
 };
 
 pub use access::{AccessSet, CommandDenied, PrincipalSuspended, Right, RoleSet, TokenAdded, TokenRemoved};
-pub use accounting::{AccountDescribed, LegChange, LegChanged, LegReversed, PeriodClosed};
+pub use accounting::{AccountDescribed, ClosingEntryMarked, LegChange, LegChanged, LegReversed, PeriodClosed};
 pub use execution::{ExecType, Execution};
 pub use gateway::GatewaySessionUpdated;
 pub use lots::{BlockedBalance, BlockedStock, LotExpired, LotSet};
@@ -273,6 +273,8 @@ tagged! {
         125 => QuoteProtectionTriggered(QuoteProtectionTriggered),
         /// A principal's rate limits were set.
         126 => RateLimitsSet(Box<SetRateLimits>),
+        /// A transaction or transfer was marked as a closing entry, or as an ordinary one.
+        127 => ClosingEntryMarked(ClosingEntryMarked),
         /// A market was suspended, or its suspension was lifted.
         100 => MarketSuspended(SuspendMarket),
         /// A market's reference price was set.

@@ -26,7 +26,7 @@ pub use crate::topic::Topic;
 /// The maximum number of a hold's changes that one reversal reads.
 pub(crate) const CHANGES_MAX: usize = 1 << 10;
 
-/// The transfer or transaction that a command reverses.
+/// The transfer or transaction that a command reverses or marks.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Original {
     /// A transfer.
@@ -36,12 +36,14 @@ pub enum Original {
 }
 
 impl Original {
-    /// Returns what a command reverses, or `None` if it is not a reversal.
+    /// Returns what a command reverses or marks, if anything.
     #[must_use]
     pub const fn of(body: &Body) -> Option<Self> {
         match body {
             Body::ReverseTransfer(it) => Some(Self::Transfer(it.original)),
             Body::ReverseTransaction(it) => Some(Self::Transaction(it.original)),
+            // A mark reads only the first record. That of a transfer is attached too, because both have the same key.
+            Body::MarkClosingEntry(it) => Some(Self::Transaction(it.entry)),
             _ => None,
         }
     }

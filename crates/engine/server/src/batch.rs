@@ -96,13 +96,16 @@ impl RequestMeta {
     }
 }
 
-/// Returns `false` if the ledger is certain to deny this reversal, in which case its original records need not be read.
+/// Returns `false` if the ledger is certain to deny this reversal or mark, so that its original need not be read.
 /// A transaction's accounts are known only from those records, so the reversal of a transaction passes if the caller is
 /// a trader of any account.
 fn may_reverse(body: &Body, caller: &Caller) -> bool {
     if let Body::ReverseTransfer(it) = body {
         let right = Right { role: Role::Trader, over: Over::Account(it.transfer.debit) };
         return caller.check(Permission::Right(right)).is_ok();
+    }
+    if let Body::MarkClosingEntry(_) = body {
+        return caller.check(Permission::Right(Right { role: Role::Operator, over: Over::Everything })).is_ok();
     }
     !caller.access_policy().enforced
         || caller.name().is_some_and(|name| caller.principals().has_role_in_any_account(name, Role::Trader))

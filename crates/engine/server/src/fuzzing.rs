@@ -379,6 +379,7 @@ fn accounting() -> Vec<Body> {
             ..Default::default()
         })),
         Body::ClosePeriod(pb::ClosePeriod { through_date: date(), reopen: false }),
+        Body::MarkClosingEntry(pb::MarkClosingEntry { entry_id: hold(), ordinary: false }),
         Body::SetPrefixRole(pb::SetPrefixRole {
             principal: "ann".to_owned(),
             role: pb::Role::Trader.into(),

@@ -219,6 +219,9 @@ fn from_event(event: &Event) -> Option<Body> {
         Event::GatewaySessionUpdated(it) => Body::UpdateGatewaySession(it.update?),
         Event::AuditEntryAdded(it) => Body::AddAuditEntry(it),
         Event::PeriodClosed(it) => Body::ClosePeriod(api::ClosePeriod { through_date: it.through_date, reopen: true }),
+        Event::ClosingEntryMarked(it) => {
+            Body::MarkClosingEntry(api::MarkClosingEntry { entry_id: it.entry_id, ordinary: it.ordinary })
+        }
         Event::PlanFirmed(_)
         | Event::MarketAmended(_)
         | Event::MarketDelisted(_)

@@ -346,6 +346,7 @@ fn name(body: &EventBody) -> &'static str {
         EventBody::LegReversed(_) => "leg_reversed",
         EventBody::LegRejected(_) => "leg_rejected",
         EventBody::PeriodClosed(_) => "period_closed",
+        EventBody::ClosingEntryMarked(_) => "closing_entry_marked",
         EventBody::Annotated(_) => "annotated",
         EventBody::MarketAmended(_) => "market_amended",
         EventBody::MarketDelisted(_) => "market_delisted",

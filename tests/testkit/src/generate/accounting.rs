@@ -5,8 +5,8 @@
 
 use counterfoil_core::command::{
     AccountDescription, AccountRef, Annotations, BalanceCondition, Body, ClosePeriod, Command, CreateAccount,
-    DescribeAccount, IncreaseTransaction, Leg, LegTerms, PostTransaction, ReverseTransaction, SetAccountAsset,
-    SetAccountState, Transaction, TransferMode, VoidTransaction,
+    DescribeAccount, IncreaseTransaction, Leg, LegTerms, MarkClosingEntry, PostTransaction, ReverseTransaction,
+    SetAccountAsset, SetAccountState, Transaction, TransferMode, VoidTransaction,
 };
 use counterfoil_core::types::{
     AccountId, AccountName, AccountState, AccountType, Amount, CommandId, Day, Line, Metadata, MetadataEntry, TextKey,
@@ -20,7 +20,7 @@ use crate::swarm::{AccountingKind, BANK};
 /// The feature level of accounting commands and annotations.
 const ACCOUNTING_SINCE: u32 = 3;
 
-/// The feature level of ordered sources, fees from proceeds, deficits and lifted freezes.
+/// The feature level of ordered sources, fees from proceeds, deficits, lifted freezes and closing marks.
 const SOURCES_SINCE: u32 = 5;
 /// The feature level of conditions, forced postings and the controls of an account.
 const CONTROLS_SINCE: u32 = 4;
@@ -62,6 +62,10 @@ impl Generator {
             AccountingKind::Transaction | AccountingKind::Control => self.transaction(rng, fold, false),
             AccountingKind::Hold => self.transaction(rng, fold, true),
             AccountingKind::Refund => self.refund(rng, fold),
+            AccountingKind::Period if fold.level >= SOURCES_SINCE && rng.chance(25) => {
+                let entry = self.transaction_id(rng, fold.accounting.transactions.keys());
+                Body::MarkClosingEntry(MarkClosingEntry { entry, ordinary: rng.chance(30) })
+            }
             AccountingKind::Period => {
                 // Let holds expire and days end.
                 self.now.0 += *rng.pick(&[0, 1_000_000_000, DAY]);

@@ -62,6 +62,7 @@ two_way! {
     } check is_satisfiable;
 
     ClosePeriod { through_date: through, reopen } check closing_has_date;
+    MarkClosingEntry { entry_id: entry, ordinary };
 }
 
 one_way! {
@@ -97,6 +98,7 @@ one_way! {
         reversed,
     };
     PeriodClosed { through_date: through };
+    ClosingEntryMarked { entry_id: entry, entry_sequence: first, ordinary };
 }
 
 scalars!(String: Day; |wire, field| required(date(wire, field)?, field); |it| date_text(*it));

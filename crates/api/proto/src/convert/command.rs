@@ -203,6 +203,7 @@ bodies! {
     SetAccess,
     SetKeyWindow,
     SetRateLimits,
+    MarkClosingEntry,
     AddAuditEntry,
     EditTradingCalendar,
     CancelMarketOrders,

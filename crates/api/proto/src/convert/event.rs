@@ -209,6 +209,7 @@ bodies! {
     TokenRemoved,
     KeyWindowSet,
     RateLimitsSet,
+    ClosingEntryMarked,
     AccessSet,
     RightMissing,
     CommandDenied,

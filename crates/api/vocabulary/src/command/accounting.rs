@@ -248,3 +248,13 @@ record! {
         pub reopen: bool,
     }
 }
+
+record! {
+    /// Marks an earlier transaction or transfer as a closing entry, which income statements omit.
+    pub struct MarkClosingEntry {
+        /// The id of the transaction or transfer.
+        pub entry: CommandId,
+        /// Whether to mark it as an ordinary entry instead.
+        pub ordinary: bool,
+    }
+}

@@ -241,6 +241,8 @@ commands! {
     121 => SetQuoteProtection(Box<SetQuoteProtection>), 5, trading(it.account);
     /// Replaces a principal's rate limits.
     122 => SetRateLimits(Box<SetRateLimits>), 5, ADMIN;
+    /// Marks a transaction or transfer as a closing entry, or as an ordinary one.
+    123 => MarkClosingEntry(MarkClosingEntry), 5, ADMIN;
 }
 
 // A proposal holds hundreds of bodies, each as large as the largest variant.

@@ -3,7 +3,7 @@
 use super::{EventBody, RecordView};
 use crate::codec::{numbered, record};
 use crate::command::AccountDescription;
-use crate::types::{AccountId, Amount, AssetId, CommandId, Day, Timestamp};
+use crate::types::{AccountId, Amount, AssetId, CommandId, Day, Sequence, Timestamp};
 
 record! {
     /// An account's name, type or metadata was set.
@@ -122,6 +122,18 @@ record! {
     }
 }
 
+record! {
+    /// A transaction or transfer was marked as a closing entry, or as an ordinary one.
+    pub struct ClosingEntryMarked {
+        /// The id of the transaction or transfer.
+        pub entry: CommandId,
+        /// Its first event, which identifies it even if the id is used again.
+        pub first: Sequence,
+        /// Whether it was marked as an ordinary entry.
+        pub ordinary: bool,
+    }
+}
+
 impl EventBody {
     /// Returns the id of the transaction that this event changes or reverses.
     #[must_use]
@@ -136,6 +148,16 @@ impl EventBody {
 }
 
 impl<'a> RecordView<'a> {
+    /// Returns whether this record creates a transfer or a transaction, other than a reversal.
+    #[must_use]
+    pub fn starts_entry(self) -> bool {
+        let is_new = match self.bodies().next() {
+            Some(EventBody::LegChanged(leg)) => leg.change.is_first(),
+            other => matches!(other, Some(EventBody::Transferred(_))),
+        };
+        is_new && !self.bodies().any(|it| matches!(it, EventBody::LegReversed(_) | EventBody::TransferReversed(_)))
+    }
+
     /// Returns the transaction that this record reverses and then, if that undoes a reversal, the reversal's original.
     #[inline]
     pub fn reversed_transactions(self) -> impl Iterator<Item = CommandId> + 'a {

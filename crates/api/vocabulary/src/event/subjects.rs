@@ -196,6 +196,7 @@ impl EventBody {
             | Self::CommandDenied(_)
             | Self::LegRejected(_)
             | Self::PeriodClosed(_)
+            | Self::ClosingEntryMarked(_)
             | Self::Annotated(_)
             | Self::GatewaySessionUpdated(_)
             | Self::AuditEntryAdded(_) => Subjects::default(),

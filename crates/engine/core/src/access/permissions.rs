@@ -139,6 +139,7 @@ impl<P: AccessHooks> LedgerOf<P> {
             | Body::CreateMarket(_)
             | Body::DefinePlant(_)
             | Body::ClosePeriod(_)
+            | Body::MarkClosingEntry(_)
             | Body::AssignSelfTradeGroup(_) => operator(Over::Everything),
             Body::CreateAccount(_)
             | Body::DescribeAccount(_)

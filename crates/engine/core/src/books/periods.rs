@@ -1,18 +1,19 @@
-//! Closed accounting periods.
+//! Closed accounting periods, and the marks of closing entries.
 //!
 //! Only a day that has ended can be closed. An entry without an effective date, such as a trade, counts on the day on
 //! which it is recorded, so it never falls into a closed period.
 
 use super::hooks::BooksHooks;
 use crate::base::{Context, LedgerOf, PieceKey};
-use crate::command::{ClosePeriod, Command};
-use crate::event::{EventBody, PeriodClosed};
+use crate::command::{ClosePeriod, Command, MarkClosingEntry};
+use crate::event::{ClosingEntryMarked, EventBody, PeriodClosed};
 use crate::figures::Figure;
+use crate::history::{Original, Topic};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{Amount, Day};
+use crate::types::{Amount, Day, Sequence};
 
 /// Returns a day as an account's `earliest_day`. A day before 1970 gives zero, which sets no bound.
 fn short_day(day: Day) -> u16 {
@@ -32,6 +33,26 @@ impl<P: BooksHooks> LedgerOf<P> {
             self.close_chart();
         }
         self.emit(EventBody::PeriodClosed(PeriodClosed { through: close.through }), cx);
+        Ok(())
+    }
+
+    /// Records a mark, which only reports read. The entry may be in a closed period: the mark changes no balance, and
+    /// requires the role that could reopen the period.
+    #[cold]
+    pub(crate) fn mark_closing_entry(
+        &mut self,
+        mark: &MarkClosingEntry,
+        cx: &mut Context<'_>,
+    ) -> Result<(), Rejection> {
+        let MarkClosingEntry { entry, ordinary } = *mark;
+        let history = cx.history();
+        let first = history.entered(Original::Transaction(entry), cx.effects).ok_or(Rejection::UnknownTransaction)?;
+        // The leader attaches the archived changes of a hold, but not its first record.
+        let change = history.last_between(Topic::ChangesOfTransaction(entry), first, Sequence(u64::MAX), cx.effects);
+        if change.is_none() && !history.read_indexed(first, cx.effects, |record| record.starts_entry())? {
+            return Err(Rejection::UnknownTransaction);
+        }
+        self.emit(EventBody::ClosingEntryMarked(ClosingEntryMarked { entry, first, ordinary }), cx);
         Ok(())
     }
 

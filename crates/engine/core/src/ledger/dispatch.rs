@@ -85,6 +85,7 @@ impl Ledger {
             Body::IncreaseTransaction(it) => self.increase_transaction(it, cx),
             Body::ReverseTransaction(it) => self.reverse_transaction(id, it, effective_date(), cx),
             Body::ClosePeriod(it) => self.close_period(it, cx),
+            Body::MarkClosingEntry(it) => self.mark_closing_entry(it, cx),
             Body::AmendMarket(it) => self.amend_market(it, cx),
             Body::DelistMarket(it) => self.delist_market(it, cx),
             Body::SetFeeTier(it) => self.set_fee_tier(it, cx),

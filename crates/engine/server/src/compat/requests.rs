@@ -14,7 +14,16 @@ pub fn translate_request<T: Any>(request: Request<T>, profile: Profile) -> T {
     if !profile.has(Change::CandlesByTradingDate) {
         use_utc_days(&mut message);
     }
+    if !profile.has(Change::ClosingEntriesMarked) {
+        infer_closing_entries(&mut message);
+    }
     message
+}
+
+fn infer_closing_entries(request: &mut dyn Any) {
+    if let Some(pb::GetTrialBalanceRequest { infer_closing_entries, .. }) = request.downcast_mut() {
+        *infer_closing_entries = true;
+    }
 }
 
 fn use_utc_days(request: &mut dyn Any) {

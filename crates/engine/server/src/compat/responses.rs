@@ -13,6 +13,10 @@ const OLDER_ACCOUNTS_WARNING: &str = "the request has tonic's default user agent
     expense account is reported as an issuer, and a freeze of one side as FROZEN; send the metadata \
     counterfoil-api-level to get the account's real terms";
 
+const INFERRED_CLOSING_WARNING: &str = "the income statement omits unmarked entries that look like closing entries, \
+    but may be corrections; mark each with MarkClosingEntry (ctl period mark-closing, or mark-ordinary), or declare \
+    API level 5 to omit only marked entries";
+
 /// Returns the response to a unary call, with any warning in its metadata.
 pub fn respond<M: Any>(mut message: M, profile: Profile) -> Response<M> {
     let warning = translate_response(&mut message, profile);
@@ -25,6 +29,10 @@ pub fn respond<M: Any>(mut message: M, profile: Profile) -> Response<M> {
 
 /// Translates a response of any type. Returns a warning if the result could mislead a caller that has declared no level.
 pub fn translate_response(response: &mut dyn Any, profile: Profile) -> Option<&'static str> {
+    if let Some(pb::GetTrialBalanceResponse { inferred_closing_entries, .. }) = response.downcast_mut() {
+        let is_misleading = profile.declared_level().is_none() && !inferred_closing_entries.is_empty();
+        return is_misleading.then_some(INFERRED_CLOSING_WARNING);
+    }
     if profile.may_be_older_rust_client() {
         let has_merged = merge_freezes(response);
         let has_marked = mark_debit_account_as_issuer(response);

@@ -29,6 +29,7 @@ fn is_audited(body: &EventBody, by: PrincipalId) -> bool {
         | EventBody::AccountCreated(_)
         | EventBody::AccountDescribed(_)
         | EventBody::PeriodClosed(_)
+        | EventBody::ClosingEntryMarked(_)
         | EventBody::AccountStateSet(_)
         | EventBody::AccountAssetSet(_)
         | EventBody::MarketCreated(_)
@@ -169,6 +170,7 @@ pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey,
                     note(HistoryKey::DescriptionsOf(it.account), sequence);
                 }
             }
+            EventBody::ClosingEntryMarked(_) => note(HistoryKey::ClosingMarks, sequence),
             EventBody::Annotated(it) => for_each_annotation(record, it, |key| note(key, record.sequence)),
             EventBody::LotsMoved(lots) => {
                 let lots = lots.moves.iter().map(|moved| (moved.asset, LotDigest::from(moved.lot)));

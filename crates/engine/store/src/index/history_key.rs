@@ -99,6 +99,8 @@ pub enum HistoryKey {
     /// The events that create or capture a leg of this account without posting to it, from feature level 5: a hold in its
     /// favour, or an amount of zero. The account's chains of postings lead to all its other legs.
     UnpostedLegsOf(AccountId),
+    /// The events that mark an entry as a closing entry, or as an ordinary one.
+    ClosingMarks,
 }
 
 impl HistoryKey {

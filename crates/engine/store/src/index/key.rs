@@ -162,6 +162,7 @@ impl From<HistoryKey> for KeyBytes {
             HistoryKey::ReferencePricesOf(market) => Self::new(48).with(&market.0.to_be_bytes()),
             HistoryKey::ReportedTradesIn(market) => Self::new(49).with(&market.0.to_be_bytes()),
             HistoryKey::UnpostedLegsOf(account) => Self::new(50).with(&account.0.to_be_bytes()),
+            HistoryKey::ClosingMarks => Self::new(51),
             HistoryKey::Lot(asset, number) => Self::new(17).with(&asset.0.to_be_bytes()).with(&number.0.to_be_bytes()),
         }
     }

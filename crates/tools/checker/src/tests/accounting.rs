@@ -115,6 +115,8 @@ impl World {
         world.delay += 2 * SECOND;
         let legs = vec![api::Leg { up_to: true, ..leg("fees", "users:bob", 5_000) }];
         world.accept("sweep", Body::Transaction(api::Transaction { legs, ..Default::default() }));
+        let mark = api::MarkClosingEntry { entry_id: "sweep".into(), ordinary: false };
+        world.accept("mark", Body::MarkClosingEntry(mark));
         for (key, date, reopen) in [("close", "1969-12-31", false), ("reopen", "", true)] {
             world.accept(key, Body::ClosePeriod(api::ClosePeriod { through_date: date.to_owned(), reopen }));
         }

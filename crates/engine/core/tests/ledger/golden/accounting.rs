@@ -5,7 +5,8 @@ use std::fmt::Write;
 use counterfoil_core::Ledger;
 use counterfoil_core::command::{
     AccountDescription, AccountRef, Annotations, BalanceCondition, Body, ClosePeriod, CreateAccount, DescribeAccount,
-    IncreaseTransaction, Leg, LegTerms, PostTransaction, ReverseTransaction, Transaction, VoidTransaction,
+    IncreaseTransaction, Leg, LegTerms, MarkClosingEntry, PostTransaction, ReverseTransaction, Transaction,
+    VoidTransaction,
 };
 use counterfoil_core::decimal;
 use counterfoil_core::event::{EventBody, LegChange, LegChanged};
@@ -46,6 +47,10 @@ impl Parser<'_, '_> {
             "transaction" | "authorize" => self.transaction(verb == "authorize"),
             "capture" | "increase" | "refund" => self.change_transaction(verb),
             "void-hold" => self.label().map(|transaction| Body::VoidTransaction(VoidTransaction { transaction })),
+            "mark-closing" | "mark-ordinary" => {
+                let ordinary = verb == "mark-ordinary";
+                self.label().map(|entry| Body::MarkClosingEntry(MarkClosingEntry { entry, ordinary }))
+            }
             "close-books" | "reopen-books" => {
                 let through = if self.eat("all") { Ok(None) } else { self.date().map(Some) };
                 through.map(|through| Body::ClosePeriod(ClosePeriod { through, reopen: verb == "reopen-books" }))
@@ -247,6 +252,10 @@ pub fn event(body: &EventBody, names: &Names) -> Option<String> {
         EventBody::LegRejected(leg) => format!("because of leg {leg}"),
         EventBody::PeriodClosed(it) => {
             it.through.map_or("all periods are open".to_owned(), |day| format!("closed through {}", date_text(day)))
+        }
+        EventBody::ClosingEntryMarked(it) => {
+            let label = names.command_label(it.entry).unwrap_or_else(|| "entry".to_owned());
+            format!("{label} at #{} is {}", it.first.0, if it.ordinary { "ordinary" } else { "a closing entry" })
         }
         EventBody::Annotated(it) => annotations(it),
         _ => return None,

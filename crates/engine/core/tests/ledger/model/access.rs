@@ -207,6 +207,7 @@ impl Model {
         match body {
             Body::CreateAsset(_)
             | Body::ClosePeriod(_)
+            | Body::MarkClosingEntry(_)
             | Body::CreateMarket(_)
             | Body::DefinePlant(_)
             | Body::AssignSelfTradeGroup(_) => operator(Everything),

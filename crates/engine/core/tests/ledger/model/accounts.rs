@@ -3,9 +3,14 @@
 use std::collections::BTreeMap;
 
 use counterfoil_core::Rejection;
-use counterfoil_core::command::{AccountDescription, AccountRef, Annotations, ClosePeriod, Command, CreateAccount};
-use counterfoil_core::event::{AccountDescribed, EventBody, PeriodClosed};
-use counterfoil_core::types::{AccountId, AccountState, AccountType, AssetKind, Day, Metadata, MetadataEntry, Phase};
+use counterfoil_core::command::{
+    AccountDescription, AccountRef, Annotations, Body, ClosePeriod, Command, CommandKey, CreateAccount,
+    MarkClosingEntry,
+};
+use counterfoil_core::event::{AccountDescribed, ClosingEntryMarked, EventBody, PeriodClosed};
+use counterfoil_core::types::{
+    AccountId, AccountState, AccountType, AssetKind, Day, Metadata, MetadataEntry, Phase, Sequence,
+};
 
 use super::{Account, Model};
 
@@ -137,6 +142,19 @@ impl Model {
         }
         let dated = Annotations { effective_date: Some(date), ..Annotations::default() };
         (self.level >= 5 && date != today).then(|| EventBody::Annotated(Box::new(dated)))
+    }
+
+    /// Returns the event of a mark, if its id is that of an accepted transfer or transaction.
+    pub(super) fn closing_mark(&self, mark: &MarkClosingEntry) -> Option<EventBody> {
+        let MarkClosingEntry { entry, ordinary } = *mark;
+        let (command, first, _) = self.results_by_key.get(&CommandKey::transfer(entry))?;
+        let is_entry = match command.body {
+            Body::Transfer(_) => self.settled.contains_key(&entry) || self.ever_pending.contains(&entry),
+            Body::Transaction(_) => self.transactions.contains_key(&entry),
+            _ => false,
+        };
+        let marked = ClosingEntryMarked { entry, first: Sequence(*first), ordinary };
+        is_entry.then_some(EventBody::ClosingEntryMarked(marked))
     }
 
     pub(super) fn close_period(&mut self, close: &ClosePeriod) -> EventBody {

@@ -132,6 +132,7 @@ impl Model {
             Body::CreateAccount(new) => self.create_account(new),
             Body::DescribeAccount(set) => vec![self.describe_account(set.account, &set.description)],
             Body::ClosePeriod(close) => vec![self.close_period(close)],
+            Body::MarkClosingEntry(mark) => vec![self.closing_mark(mark).expect("checked")],
             Body::SetAccountState(set) => {
                 let mut events = Vec::new();
                 if !set.lift && ![AccountState::Active, AccountState::Closed].contains(&set.state) {

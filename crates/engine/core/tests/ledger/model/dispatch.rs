@@ -19,6 +19,9 @@ impl Model {
                 None => rejections.push(Rejection::UnknownAccount),
             },
             Body::ClosePeriod(close) => self.check_close_period(close, &mut rejections),
+            Body::MarkClosingEntry(mark) => {
+                rejections.extend(self.closing_mark(mark).is_none().then_some(Rejection::UnknownTransaction));
+            }
             Body::Transaction(_)
             | Body::PostTransaction(_)
             | Body::VoidTransaction(_)

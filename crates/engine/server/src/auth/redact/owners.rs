@@ -244,6 +244,7 @@ pub(super) fn owners(record: &Record, body: &EventBody, postings: &[Posting]) ->
         | Event::AccessSet(_)
         | Event::KeyWindowSet(_)
         | Event::RateLimitsSet(_)
+        | Event::ClosingEntryMarked(_)
         | Event::AuditEntryAdded(_) => Vec::new(),
     }
 }

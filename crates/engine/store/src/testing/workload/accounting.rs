@@ -4,7 +4,8 @@
 use super::{ACCOUNTS, ISSUER, MONEY, SHARE, plain};
 use counterfoil_core::command::{
     AccountDescription, AccountRef, Annotations, Body, ClosePeriod, Command, CreateAccount, DescribeAccount,
-    IncreaseTransaction, Leg, PostTransaction, ReverseTransaction, SetRole, Transaction, VoidTransaction,
+    IncreaseTransaction, Leg, MarkClosingEntry, PostTransaction, ReverseTransaction, SetRole, Transaction,
+    VoidTransaction,
 };
 use counterfoil_core::types::{
     AccountId, AccountName, AccountType, Amount, CommandId, Day, Line, Metadata, MetadataEntry, Over, PrefixId,
@@ -54,6 +55,7 @@ pub(super) fn command(index: u64) -> Command {
         // Every third hold stays pending until it expires.
         8 => Body::PostTransaction(PostTransaction { transaction: hold, amounts, keep_pending: cycle % 3 == 1 }),
         9 => Body::ReverseTransaction(ReverseTransaction { original: hold, amounts: Vec::new(), force: false }),
+        10 if cycle % 3 == 1 => Body::MarkClosingEntry(MarkClosingEntry { entry: payment, ordinary: false }),
         10 => Body::ClosePeriod(ClosePeriod { through: Some(Day(-2 - (cycle % 3) as i32)), reopen: true }),
         _ => grant(customer),
     };
