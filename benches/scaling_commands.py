@@ -46,6 +46,14 @@ def hold(node: Node) -> Fields:
     return {"transaction_id": node.run(state.transaction(ANN, BOB, pending=True)).id}
 
 
+def income_to_close(node: Node) -> Fields:
+    prefix = f"closed-{node.new_number()}"
+    equity = node.run(command("OpenAccount", name=f"{prefix}:retained", type="ACCOUNT_TYPE_EQUITY")).account_id
+    fees = node.run(command("OpenAccount", name=f"{prefix}:fees", type="ACCOUNT_TYPE_REVENUE")).account_id
+    node.run(transfer(ANN, fees))
+    return {"name_prefix": prefix, "through_date": date(1), "equity_account_id": equity}
+
+
 def pending_transfer(node: Node) -> Fields:
     return {"transfer_id": node.run(transfer(ANN, BOB, pending=True)).id}
 
@@ -98,6 +106,7 @@ CASES: dict[str, Case] = {
     "IncreaseTransaction": lambda node: hold(node) | {"amounts": [20]},
     "ReverseTransaction": lambda node: {"original_id": node.run(state.transaction(ANN, BOB)).id},
     "ClosePeriod": after([command("ClosePeriod", reopen=True)], {"through_date": date(-1)}),
+    "CloseIncome": income_to_close,
     "MarkClosingEntry": lambda node: {"entry_id": node.run(state.transaction(ANN, BOB)).id},
     "SetKeyWindow": {"seconds": 86_400},
     # Access control

@@ -1,6 +1,7 @@
 //! Named accounts, transactions, holds and text keys.
 
 mod accounts;
+mod closing;
 mod keys;
 mod prefixes;
 mod sizes;

@@ -1,5 +1,7 @@
 //! Compares the ledger's reports with those of hledger, an independent accounting program, for the same books.
 
+mod year_end;
+
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::process::Command;

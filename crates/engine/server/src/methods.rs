@@ -125,6 +125,7 @@ pub const RPCS: &[Rpc] = &[
     ("/counterfoil.v1.OperationService/QuarantineRecall", Purpose::Command, Kind::Call),
     ("/counterfoil.v1.OperationService/RepriceOrder", Purpose::Command, Kind::Call),
     ("/counterfoil.v1.OperationService/RefundTransfer", Purpose::Command, Kind::Call),
+    ("/counterfoil.v1.OperationService/CloseIncome", Purpose::Command, Kind::Call),
     ("/counterfoil.v1.MarketDataService/GetBook", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.MarketDataService/GetOrderBook", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.MarketDataService/StreamBook", Purpose::Read, Kind::Stream),

@@ -100,6 +100,7 @@ mod tests {
             "OperationService/QuarantineRecall",
             "OperationService/RepriceOrder",
             "OperationService/RefundTransfer",
+            "OperationService/CloseIncome",
         ];
         assert_eq!(changes, expected);
         assert!(

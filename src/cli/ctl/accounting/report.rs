@@ -122,6 +122,8 @@ async fn trial_balance(context: &mut Context, args: TrialBalance, income_stateme
         asset_id: context.asset_id(args.selection.asset.as_deref()).await?,
         at_sequence: args.at_sequence,
         include_zero: args.include_zero,
+        infer_closing_entries: false,
+        include_closing_entries: false,
         page: Some(api::Page { size: TRIAL_BALANCE_PAGE_SIZE, ..api::Page::default() }),
         consistency: args.fresh.consistency(),
     };
@@ -139,6 +141,9 @@ async fn trial_balance(context: &mut Context, args: TrialBalance, income_stateme
             let prefix = args.prefix.as_ref().map(|prefix| format!(" of {prefix}")).unwrap_or_default();
             let report = if income_statement { "income statement" } else { "trial balance" };
             args.selection.print_title(context, &format!("{report}{prefix}"), response.position)?;
+            for sequence in &response.inferred_closing_entries {
+                warn(&format!("the unmarked entry at sequence {sequence} is omitted as a closing entry"));
+            }
         }
         print_trial_balance(context, response, grouping, income_statement).await
     };

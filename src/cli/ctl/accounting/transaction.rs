@@ -185,7 +185,7 @@ impl Reference {
         !self.by_id && self.transaction.len() >= ID_DIGITS && command_id(&self.transaction).is_ok()
     }
 
-    fn id(&self) -> Result<Bytes, CliError> {
+    pub(super) fn id(&self) -> Result<Bytes, CliError> {
         if !self.by_id {
             return Ok(key_to_bytes(&self.transaction));
         }

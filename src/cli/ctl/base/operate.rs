@@ -12,6 +12,9 @@ use api::withdraw_goods_request::Withdrawal;
 
 /// A request of `OperationService`.
 pub trait Operation: ApiRequest + UnaryRequest {
+    /// Whether a response without a result means that there was nothing to do.
+    const MAY_DO_NOTHING: bool = false;
+
     fn set_id(&mut self, id: Bytes);
     fn result(response: &Self::Response) -> Option<&api::CommandResult>;
 
@@ -45,6 +48,18 @@ operations! {
     RepriceOrderRequest SaveItemRequest
 }
 
+impl Operation for api::CloseIncomeRequest {
+    const MAY_DO_NOTHING: bool = true;
+
+    fn set_id(&mut self, id: Bytes) {
+        self.id = id;
+    }
+
+    fn result(response: &Self::Response) -> Option<&api::CommandResult> {
+        response.result.as_ref()
+    }
+}
+
 fn disassembly(request: &api::DisassembleProductsRequest) -> Option<Body> {
     let api::DisassembleProductsRequest { location_id, product, recovered, options, .. } = request.clone();
     Some(Body::Disassemble(api::Disassemble { location_id, product, recovered, options }))
@@ -75,6 +90,9 @@ impl Context {
             ClientError::Refused(refusal) => attributed(refusal, options),
             error => key.send_error(error, &id),
         })?;
+        if R::MAY_DO_NOTHING && R::result(&response).is_none() {
+            return Ok(response);
+        }
         let missing = || ClientError::Protocol("the response has no result".to_owned());
         self.report(R::result(&response).ok_or_else(missing)?, request.command().as_ref()).await?;
         Ok(response)

@@ -5,6 +5,7 @@
 //! by which the ledger recognises a retry. Without a hash, the command must be identical. An operation therefore takes
 //! the values that it would read from the first attempt's record, if there is one.
 
+mod closing;
 mod edit;
 mod firming;
 mod item;

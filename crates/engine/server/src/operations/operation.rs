@@ -19,6 +19,7 @@ use crate::sequencer::ProductionLock;
 use counterfoil_core::Command;
 use counterfoil_core::digest::hash64;
 use counterfoil_core::types::{CommandId, Sequence};
+use counterfoil_machine as machine;
 use counterfoil_proto::convert::{self, Invalid, Reason, event, id_bytes, keys};
 use counterfoil_proto::rpc::UnaryRequest;
 use counterfoil_proto::v1 as pb;
@@ -70,6 +71,7 @@ macro_rules! reads {
 }
 
 reads! {
+    get_account(GetAccountRequest) -> GetAccountResponse;
     get_asset(GetAssetRequest) -> GetAssetResponse;
     get_command_result(GetCommandResultRequest) -> GetCommandResultResponse;
     get_item(GetItemRequest) -> GetItemResponse;
@@ -80,7 +82,9 @@ reads! {
     list_recall(ListRecallRequest) -> ListRecallResponse;
     get_requirements(GetRequirementsRequest) -> GetRequirementsResponse;
     get_transfer(GetTransferRequest) -> GetTransferResponse;
+    get_trial_balance(GetTrialBalanceRequest) -> GetTrialBalanceResponse;
     get_work_order(GetWorkOrderRequest) -> GetWorkOrderResponse;
+    list_balances(ListBalancesRequest) -> ListBalancesResponse;
 }
 
 impl Operation {
@@ -242,6 +246,11 @@ fn in_request(error: Invalid) -> ApiError {
         REQUEST_PATHS.iter().find_map(|(from, to)| path.strip_prefix(*from).map(|rest| format!("{to}{rest}")));
     let field = renamed.unwrap_or_else(|| path.split_once('.').map_or(path, |(_, field)| field).to_owned());
     ApiError::Invalid(Invalid { field, ..error })
+}
+
+/// Returns an id for a command whose effect, not its id, shows a later attempt that it was executed.
+pub(super) fn random_id() -> Bytes {
+    id_bytes(CommandId((u128::from(machine::random()) << u64::BITS) | u128::from(machine::random().max(1))))
 }
 
 /// Returns the id of a further command of the operation with this id. It equals the Rust client's `derived_id`, with

@@ -13,12 +13,11 @@ use bytes::Bytes;
 use futures::future::join_all;
 use tonic::{Code, Request, Response, Status};
 
-use super::operation::{Attempt, Operation, step_id};
+use super::operation::{Attempt, Operation, random_id, step_id};
 use super::service::{Operations, RpcResult};
 use crate::errors::ApiError;
-use counterfoil_core::types::{self, CommandId};
-use counterfoil_machine as machine;
-use counterfoil_proto::convert::{FromWire as _, id_bytes};
+use counterfoil_core::types;
+use counterfoil_proto::convert::FromWire as _;
 use counterfoil_proto::v1 as pb;
 
 /// The number of quarantines that are in flight together.
@@ -161,8 +160,4 @@ fn lots_to_quarantine(entries: &[pb::RecallEntry], is_first_pass: bool) -> Vec<p
 fn quarantine(asset_id: u32, lot: &str, reason: &str) -> pb::command::Body {
     let change = Some(pb::set_lot::Change::Quarantine(reason.to_owned()));
     pb::command::Body::SetLot(pb::SetLot { asset_id, lot: lot.to_owned(), change })
-}
-
-fn random_id() -> Bytes {
-    id_bytes(CommandId((u128::from(machine::random()) << u64::BITS) | u128::from(machine::random().max(1))))
 }

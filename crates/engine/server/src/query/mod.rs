@@ -26,7 +26,7 @@ mod transfers;
 mod venue;
 mod walk;
 
-pub(crate) use accounting::ReportCache;
+pub(crate) use accounting::{ReportCache, closing_mark};
 pub use audit::{AuditQuery, principal_labels};
 pub use ending::ending;
 pub(crate) use production::{

@@ -49,6 +49,8 @@ async fn request(client: &ApiClient, query: &Query) -> Result<pb::GetTrialBalanc
         asset_id: filter::asset(client, query).await?,
         include_zero: !query.get("zero").is_empty(),
         include_stock_value: true,
+        infer_closing_entries: false,
+        include_closing_entries: false,
         at_sequence: 0,
         page: query.page("page", ROWS_SHOWN),
         consistency: client.read_consistency(),
@@ -80,6 +82,12 @@ pub async fn page(client: &ApiClient, query: &Query) -> Result<Page, PageError> 
             p {
                 @if net.debit > 0 { "Net loss " } @else { "Net income " }
                 strong { (assets.amount(net.asset_id, net.debit + net.credit)) " " (assets.code(net.asset_id)) }
+            }
+        }
+        @for event in &report.inferred_closing_entries {
+            p {
+                "The entry at event " (*event) " is omitted because it looks like a closing entry, but it has no mark. "
+                "Mark it with " code { "ctl period mark-closing" } " or " code { "ctl period mark-ordinary" } "."
             }
         }
         (next_page(query, "/reports", "page", &report.next_page_token, "Next page"))

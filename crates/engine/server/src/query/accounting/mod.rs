@@ -15,3 +15,4 @@ mod trial_balance;
 pub use reports::{Bookmark, ReportCache, ReportPage};
 pub use statement::DatedTables;
 pub use trial_balance::DatedTotals;
+pub(crate) use trial_balance::closing_mark;

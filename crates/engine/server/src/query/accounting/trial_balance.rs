@@ -10,6 +10,7 @@ mod rows;
 mod scope;
 mod stock_value;
 
+pub(crate) use closing::closing_mark;
 pub use dated_totals::DatedTotals;
 
 use std::collections::HashMap;
@@ -27,6 +28,7 @@ use crate::errors::ApiError;
 use crate::history::{HistoryReader, ReadFault};
 use crate::limits::{REPORT_PAGE_BYTES, TRIAL_BALANCE_PAGE_DEFAULT, TRIAL_BALANCE_PAGE_MAX};
 use crate::query::Queries;
+use closing::{ClosingEntries, Omission};
 use counterfoil_core::Ledger;
 use counterfoil_core::ledger::records::Balance;
 use counterfoil_core::types::{AccountId, AccountName, Day, Sequence};
@@ -54,6 +56,7 @@ struct ReportKey {
     is_effective: bool,
     layout: Layout,
     has_stock_value: bool,
+    omission: Omission,
 }
 
 impl Queries {
@@ -87,7 +90,8 @@ impl Queries {
         };
         let types = if req.income_statement { Types::Income } else { Types::All };
         let selection = Selection { asset: request::asset_id_or_all(req.asset_id), pinned, types };
-        let key = ReportKey { scope: scope?, selection, last, period, is_effective, layout, has_stock_value };
+        let omission = Omission::of(&req);
+        let key = ReportKey { scope: scope?, selection, last, period, is_effective, layout, has_stock_value, omission };
         let report = self.report(&key).await?;
         let response = page_of(&report, &page, pinned, closed_through)?;
         if !response.next_page_token.is_empty() {
@@ -106,11 +110,7 @@ impl Queries {
         let permit = self.calculations.clone().acquire_owned().await.map_err(|_| ApiError::ShuttingDown)?;
         let StateCopy { balances, labels } = StateCopy::read(&self.reads, &key.scope, key.selection).await?;
         let values = if key.has_stock_value { ValueTotals::read(&self.reads).await? } else { ValueTotals::default() };
-        let closed = if key.selection.types == Types::Income {
-            closing::totals(self, key, &balances).await?
-        } else {
-            closing::Totals::new()
-        };
+        let ClosingEntries { totals: closed, inferred } = closing::find(self, key, &balances).await?;
         let (key, dated) = (key.clone(), self.dated_totals.clone());
         let calculate = move |reading: &HistoryReader| {
             let mut amounts = amounts(reading, &dated, &balances, &key)?;
@@ -123,7 +123,7 @@ impl Queries {
             let rows = rows.filter_map(|((it, label), amount)| Some(Row::new(it.account, label, it.asset, amount?)));
             let stock = values.amounts(reading, key.last, key.period, key.is_effective)?;
             let rows = rows.chain(stock_value::rows(stock, &key.scope, key.selection));
-            Ok(Arc::new(Report::of(rows.collect(), key.layout)?))
+            Ok(Arc::new(Report { inferred, ..Report::of(rows.collect(), key.layout)? }))
         };
         self.history.calculate(Some(permit), calculate).await
     }
@@ -242,6 +242,7 @@ fn page_of(
     Ok(pb::GetTrialBalanceResponse {
         rows,
         totals: if page.after.is_none() { report.totals.clone() } else { Vec::new() },
+        inferred_closing_entries: if page.after.is_none() { report.inferred.clone() } else { Vec::new() },
         closed_through_date: i32::try_from(closed.cast_signed()).map(Day).map(date_text).unwrap_or_default(),
         next_page_token: next.unwrap_or_default(),
         position: None,
@@ -291,6 +292,7 @@ mod tests {
                 is_effective,
                 layout,
                 has_stock_value: false,
+                omission: Omission::Nothing,
             };
             let context = format!("{key:?}");
             let dated = dated.clone();

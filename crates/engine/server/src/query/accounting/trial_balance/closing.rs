@@ -1,11 +1,11 @@
 //! Closing entries, which an income statement omits.
 //!
-//! A closing entry stays among revenue, expense and equity accounts. That alone does not identify it, because an expense
-//! that an owner pays also credits equity. It must also [empty its accounts](emptying), or be marked by metadata.
+//! A closing entry is marked, by its metadata or by a later `MarkClosingEntry`, and stays among revenue, expense and equity
+//! accounts. On request, an unmarked entry that [empties its accounts](emptying) is omitted too.
 
 mod emptying;
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use super::ReportKey;
 use crate::errors::ApiError;
@@ -19,6 +19,7 @@ use counterfoil_core::ledger::records::Balance;
 use counterfoil_core::types::{AccountId, AccountType, AssetId, Day, Sequence};
 use counterfoil_core::{Ledger, Record};
 use counterfoil_proto::convert::request::Consistency;
+use counterfoil_proto::v1 as pb;
 use counterfoil_store::index::HistoryKey;
 
 const METADATA_KEY: &str = "entry";
@@ -27,36 +28,98 @@ const METADATA_VALUE: &str = "closing-entry";
 /// The number of accounts whose types one read of the state looks up.
 const ACCOUNTS_PER_READ: usize = 4_096;
 
-pub(super) type Totals = HashMap<(AccountId, AssetId), i128>;
+/// The maximum number of inferred entries that a response lists.
+const INFERRED_MAX: usize = 100;
+
+/// The entries that a report omits.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Omission {
+    Nothing,
+    Marked,
+    MarkedAndInferred,
+}
+
+impl Omission {
+    pub(super) const fn of(request: &pb::GetTrialBalanceRequest) -> Self {
+        if !request.income_statement || request.include_closing_entries {
+            Self::Nothing
+        } else if request.infer_closing_entries {
+            Self::MarkedAndInferred
+        } else {
+            Self::Marked
+        }
+    }
+}
+
+type Totals = HashMap<(AccountId, AssetId), i128>;
+
+/// The closing entries in a report's period.
+#[derive(Debug, Default)]
+pub(super) struct ClosingEntries {
+    /// The amounts that they have posted.
+    pub totals: Totals,
+    /// The first events of those that have no mark.
+    pub inferred: Vec<u64>,
+}
 
 /// A possible closing entry, with its captures and reversals.
 #[derive(Debug, Default)]
 struct Entry {
+    /// The first event, if the entry has no mark.
+    inferred: Option<Sequence>,
     accounts: BTreeSet<AccountId>,
     /// The amounts that fall in the report's period.
     totals: Totals,
 }
 
-/// Returns what closing entries have posted in a report's period. `balances` are the report's.
-pub(super) async fn totals(queries: &Queries, key: &ReportKey, balances: &[Balance]) -> Result<Totals, ApiError> {
-    let unmarked = emptying::find(queries, key, balances).await?;
+/// Returns the metadata that marks a new transaction as a closing entry.
+pub(crate) fn closing_mark() -> pb::MetadataEntry {
+    pb::MetadataEntry { key: METADATA_KEY.to_owned(), value: METADATA_VALUE.to_owned() }
+}
+
+/// Returns the entries that a report omits. `balances` are the report's.
+pub(super) async fn find(queries: &Queries, key: &ReportKey, balances: &[Balance]) -> Result<ClosingEntries, ApiError> {
+    let emptying = match key.omission {
+        Omission::Nothing => return Ok(ClosingEntries::default()),
+        Omission::Marked => Vec::new(),
+        Omission::MarkedAndInferred => emptying::find(queries, key, balances).await?,
+    };
     let key = key.clone();
-    let entries = queries.history.calculate(None, move |reading| read_entries(reading, unmarked, &key)).await?;
+    let entries = queries.history.calculate(None, move |reading| read_entries(reading, emptying, &key)).await?;
     sum_closable(&queries.reads, entries).await
 }
 
-/// Reads the entries that start at the events `created`, and the marked ones. A reversal may fall in a later period than
-/// its entry, so all marked entries are read.
-fn read_entries(reading: &HistoryReader, mut created: Vec<Sequence>, key: &ReportKey) -> Result<Vec<Entry>, ReadFault> {
-    let ReportKey { last, period, is_effective, .. } = *key;
-    let marked = HistoryKey::CommandMetadata(METADATA_VALUE.into());
-    for_each_record(reading, Scan::forward(reading, marked, Sequence(1)..=last), |record| {
-        created.extend((mark_of(record) == Some(METADATA_VALUE) && starts_entry(record)).then_some(record.sequence));
+/// Returns whether each marked entry is a closing entry as of the event `last`, by the entry's first event.
+fn read_marks(reading: &HistoryReader, last: Sequence) -> Result<BTreeMap<Sequence, bool>, ReadFault> {
+    let mut marks = BTreeMap::new();
+    let by_metadata = HistoryKey::CommandMetadata(METADATA_VALUE.into());
+    for_each_record(reading, Scan::forward(reading, by_metadata, Sequence(1)..=last), |record| {
+        if mark_of(record) == Some(METADATA_VALUE) && record.view().starts_entry() {
+            marks.insert(record.sequence, true);
+        }
         Ok(())
     })?;
+    for_each_record(reading, Scan::forward(reading, HistoryKey::ClosingMarks, Sequence(1)..=last), |record| {
+        for body in record.view().bodies() {
+            if let EventBody::ClosingEntryMarked(mark) = body {
+                marks.insert(mark.first, !mark.ordinary);
+            }
+        }
+        Ok(())
+    })?;
+    Ok(marks)
+}
+
+/// Reads the marked closing entries, and the unmarked ones that start at the events `emptying`. A reversal may fall in a
+/// later period than its entry, so all marked entries are read.
+fn read_entries(reading: &HistoryReader, emptying: Vec<Sequence>, key: &ReportKey) -> Result<Vec<Entry>, ReadFault> {
+    let ReportKey { last, period, is_effective, .. } = *key;
+    let marks = read_marks(reading, last)?;
+    let marked = marks.iter().filter(|(_, is_closing)| **is_closing).map(|(first, _)| (*first, None));
+    let unmarked = emptying.into_iter().filter(|first| !marks.contains_key(first)).map(|first| (first, Some(first)));
     let mut entries = Vec::new();
-    for first in created {
-        let mut entry = Entry::default();
+    for (first, inferred) in marked.chain(unmarked) {
+        let mut entry = Entry { inferred, ..Entry::default() };
         for record in records_of_entry(reading, first, last)? {
             let day = if is_effective { record.view().effective_date() } else { Day::of(record.stamp.time) };
             entry.accounts.extend(record.postings.iter().map(|posting| posting.account));
@@ -75,16 +138,17 @@ fn read_entries(reading: &HistoryReader, mut created: Vec<Sequence>, key: &Repor
 }
 
 /// Sums the entries that stay among revenue, expense and equity accounts. Anyone can set metadata.
-async fn sum_closable(reads: &Reads, mut entries: Vec<Entry>) -> Result<Totals, ApiError> {
+async fn sum_closable(reads: &Reads, mut entries: Vec<Entry>) -> Result<ClosingEntries, ApiError> {
     let accounts: BTreeSet<AccountId> = entries.iter().flat_map(|entry| &entry.accounts).copied().collect();
     let closable = look_up(reads, accounts, |ledger, id| closable_type(ledger, id).map(|_| id)).await?;
     let closable = BTreeSet::from_iter(closable);
     entries.retain(|entry| entry.accounts.is_subset(&closable));
+    let inferred = entries.iter().filter_map(|entry| Some(entry.inferred?.0)).take(INFERRED_MAX).collect();
     let mut totals = Totals::new();
     for (balance, amount) in entries.into_iter().flat_map(|entry| entry.totals) {
         *totals.entry(balance).or_default() += amount;
     }
-    Ok(totals)
+    Ok(ClosingEntries { totals, inferred })
 }
 
 /// Looks up each key in the state, in short reads.
@@ -134,15 +198,6 @@ fn records_of_entry(reading: &HistoryReader, first: Sequence, last: Sequence) ->
         records.push(earlier);
     }
     Ok(records)
-}
-
-/// Returns whether a record creates a transfer or a transaction, other than a reversal.
-fn starts_entry(record: &Record) -> bool {
-    let is_new = match record.view().bodies().next() {
-        Some(EventBody::LegChanged(leg)) => leg.change.is_first(),
-        other => matches!(other, Some(EventBody::Transferred(_))),
-    };
-    is_new && !record.view().bodies().any(|it| matches!(it, EventBody::LegReversed(_) | EventBody::TransferReversed(_)))
 }
 
 fn mark_of(record: &Record) -> Option<&str> {

@@ -69,6 +69,8 @@ pub struct Report {
     pub totals: Vec<pb::TrialBalanceTotal>,
     /// A digest of the rows' order and amounts, which shows whether a recomputed report is still the same.
     pub checksum: u64,
+    /// The first events of the unmarked entries that were omitted as closing entries.
+    pub inferred: Vec<u64>,
 }
 
 impl Report {
@@ -95,7 +97,7 @@ impl Report {
             let words = [checksum, row.account.0, name, kind as u64, row.asset.0.into(), amount, is_debit.into()];
             checksum = hash64(words.map(u64::to_le_bytes).as_flattened());
         }
-        Ok(Self { rows, totals, checksum })
+        Ok(Self { rows, totals, checksum, inferred: Vec::new() })
     }
 }
 

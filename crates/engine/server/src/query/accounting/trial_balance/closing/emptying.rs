@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use super::super::scope::{Scope, Selection, StateCopy, Types};
 use super::super::{DatedTotals, ReportKey, amounts_through};
-use super::{METADATA_VALUE, closable_type, look_up, mark_of, record_at, starts_entry};
+use super::{METADATA_VALUE, closable_type, look_up, mark_of, record_at};
 use crate::errors::ApiError;
 use crate::history::{EventReader, HistoryReader, ReadFault};
 use crate::query::Queries;
@@ -81,7 +81,7 @@ fn reducing_entries(
             }
             let entry = first_original(reading, record.clone())?;
             let is_marked = matches!(mark_of(&entry), Some(METADATA_VALUE | ORDINARY));
-            if starts_entry(&entry) && !is_marked && entry.postings.iter().any(is_reduced) {
+            if entry.view().starts_entry() && !is_marked && entry.postings.iter().any(is_reduced) {
                 entries.insert(entry.sequence, entry);
             }
         }
