@@ -64,7 +64,8 @@ async fn auction_reports_an_indicative_price_and_uncrosses_at_one_price() {
 
     // A trade more than 5% away from the last price starts a volatility auction instead, in which the band is doubled.
     let bands = pb::PriceBands { static_band: 0, dynamic_band: 50_000, auction_seconds: 1 };
-    node.accept(command(Body::SetPriceBands(pb::SetPriceBands { market_id: MARKET, bands: Some(bands) }))).await;
+    node.accept(command(Body::SetPriceBands(pb::SetPriceBands { market_id: MARKET, bands: Some(bands), clear: None })))
+        .await;
     node.accept(sell(ANN, 1, 95)).await;
     node.accept(sell(ANN, 1, 94)).await;
     node.accept(sell(ANN, 1, 110)).await;

@@ -57,7 +57,7 @@ async fn each_kind_of_command_returns_its_effects() {
     let pending = command(Body::Transfer(pb::Transfer { pending: true, ..transfer(ANN, BOB, USD, 100) }));
     let reserved = node.accept(pending.clone()).await;
     assert_eq!(balance_of(&reserved, ANN, USD).1, 100);
-    let post = pb::PostPending { transfer_id: pending.id.clone(), amount: 60 };
+    let post = pb::PostPending { transfer_id: pending.id.clone(), amount: 60, full_amount: false };
     let posted = node.accept(command(Body::PostPending(post))).await;
     assert_eq!(balance_of(&posted, ANN, USD).1, 0);
     let void = command(Body::VoidPending(pb::VoidPending { transfer_id: pending.id }));

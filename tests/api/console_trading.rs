@@ -197,7 +197,7 @@ async fn pages_show_market_administration_and_trade_capture() {
     shows(&web, &format!("/trade-reports/{id}"), &["7 AAPL at 90.00 USD: unconfirmed", "by the buyer"]).await;
 
     let bands = Some(pb::PriceBands { dynamic_band: 100_000, ..Default::default() });
-    apply(Body::SetPriceBands(pb::SetPriceBands { market_id, bands })).await;
+    apply(Body::SetPriceBands(pb::SetPriceBands { market_id, bands, clear: None })).await;
     let now =
         apply(Body::SetReferencePrice(pb::SetReferencePrice { market_id, price: 20_000, corrects_first_price: false }))
             .await

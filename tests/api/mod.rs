@@ -63,6 +63,7 @@ mod partition;
 mod planning;
 mod pods;
 mod positions;
+mod presence;
 mod production;
 mod profit;
 mod queries;

@@ -216,7 +216,7 @@ async fn an_operation_is_a_retry_of_the_commands_that_an_older_client_sent() {
     let transfer_id = node.accept(command(Body::Transfer(transfer(ANN, BOB, USD, 50)))).await.id;
     let reverse = pb::ReverseTransfer { original_id: transfer_id.clone(), transfer: Some(transfer(BOB, ANN, USD, 50)) };
     let id = node.accept(command(Body::ReverseTransfer(reverse))).await.id;
-    let refund = pb::RefundTransferRequest { id, transfer_id, amount: 0 };
+    let refund = pb::RefundTransferRequest { id, transfer_id, amount: 0, full_amount: false };
     assert!(is_duplicate(ok(operations(node).refund_transfer(refund).await).result));
 
     // The client was interrupted between the definition and the exact cost. Only its own retry may add the cost.

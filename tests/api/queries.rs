@@ -352,7 +352,8 @@ async fn transfers_report_their_state() {
         let later = command(Body::Transfer(pb::Transfer { pending: true, ..transfer(ANN, BOB, USD, 5) }));
         node.accept(later.clone()).await;
         assert_eq!(state(later.id.clone()).await.expect("the query succeeds").posted_amount, 0);
-        let post = command(Body::PostPending(pb::PostPending { transfer_id: later.id.clone(), amount }));
+        let post =
+            command(Body::PostPending(pb::PostPending { transfer_id: later.id.clone(), amount, full_amount: false }));
         let end = node.accept(post).await;
         let known = state(later.id).await.expect("the query succeeds");
         assert_eq!((known.state(), known.posted_amount), (pb::TransferState::Posted, posted));

@@ -106,7 +106,7 @@ async fn market_terms_and_fee_tiers_can_be_read_back() {
     for body in [
         Body::SetTradingHours(Box::new(hours.clone())),
         Body::SetAuctionRules(pb::SetAuctionRules { market_id, rules, seed: 7 }),
-        Body::SetPriceBands(pb::SetPriceBands { market_id, bands }),
+        Body::SetPriceBands(pb::SetPriceBands { market_id, bands, clear: None }),
         Body::SetReferencePrice(pb::SetReferencePrice { market_id, price: 1_000, corrects_first_price: false }),
         Body::SuspendMarket(pb::SuspendMarket { market_id, suspended: true }),
         Body::SetFeeTier(tier.clone()),

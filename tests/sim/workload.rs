@@ -355,7 +355,11 @@ impl Trader {
         match self.random.below(10) {
             0..=1 => {
                 if let Some(command) = self.earlier(pending) {
-                    return Body::PostPending(api::PostPending { transfer_id: command.id, amount: 0 });
+                    return Body::PostPending(api::PostPending {
+                        transfer_id: command.id,
+                        amount: 0,
+                        full_amount: false,
+                    });
                 }
             }
             2 => {

@@ -38,7 +38,7 @@ from typing import Any
 
 from . import messages as m
 from .amounts import Amount
-from .fields import Day, Id, Time
+from .fields import OMITTED, Day, Id, Time
 from .stubs import Stubs
 '''
 
@@ -162,7 +162,7 @@ class Writer:
 
     def parameter(self, request: str, field: Proto) -> str:
         if NOTATIONS.asset_path(request, field):
-            kind, default = "Amount", "0"
+            kind, default = "Amount", "OMITTED" if option(field, "all_if_omitted") else "0"
         elif field.type in (Proto.TYPE_MESSAGE, Proto.TYPE_ENUM):
             kind = f"m.{type_name(field)}"
             default = "None" if field.type == Proto.TYPE_MESSAGE else f"{kind}.UNSPECIFIED"

@@ -43,6 +43,7 @@ from typing import Literal, TypeAlias
 
 from .enums import OpenEnum
 from .fields import (
+    NOT_GIVEN,
     Bytes,
     BytesOrNone,
     Copyable,
@@ -52,6 +53,7 @@ from .fields import (
     ExactOrNone,
     LegAmounts,
     Lifetime,
+    LifetimeSetting,
     Metadata,
     NonZero,
     Reference,
@@ -96,6 +98,9 @@ class Writer:
                 return "Copyable", "Copyable()"
             strict = ", strict=True" if message in ZERO_IS_ERROR else ""
             return "NonZero", f'NonZero("{meaning}"{strict})'
+        is_setting = option(field, "kept_if_omitted")
+        if converter and is_setting:
+            converter = {"Exact": "Copyable", "Lifetime": "LifetimeSetting"}[converter]
         if converter:
             return converter, f"{converter}()"
         if field.type == Proto.TYPE_MESSAGE:
@@ -105,6 +110,8 @@ class Writer:
             default = f"{name}.UNSPECIFIED"
         else:
             name, default = SCALARS.get(field.type, WHOLE_NUMBER)
+        if is_setting:
+            return name, "NOT_GIVEN"
         if is_repeated(field):
             return f"Sequence[{name}]", "()"
         return (f"{name} | None", "None") if is_optional(field) else (name, default)

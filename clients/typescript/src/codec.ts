@@ -8,6 +8,8 @@ interface Field {
 }
 
 const DEFAULTS: Readonly<Record<string, unknown>> = { bigint: 0n, number: 0, boolean: false, string: "" };
+/** From this API level, the node refuses a zero that would mean the full amount. */
+const ZERO_REFUSED_SINCE = 5;
 const parsed = new Map<string, Map<string, Field>>();
 
 function fieldsOf(message: string): Map<string, Field> {
@@ -24,11 +26,11 @@ function fieldsOf(message: string): Map<string, Field> {
 }
 
 /** Returns a request as JSON text. Throws a `TypeError` for a value that JSON would silently change. */
-export function encode(message: string, request: object): string {
-  return JSON.stringify(encodeValue(message, request, "request"));
+export function encode(message: string, request: object, apiLevel = 0): string {
+  return JSON.stringify(encodeValue(message, request, "request", apiLevel));
 }
 
-function encodeValue(type: string, value: unknown, path: string): unknown {
+function encodeValue(type: string, value: unknown, path: string, apiLevel: number): unknown {
   if (typeof value === "string" || typeof value === "boolean") return value;
   if (typeof value === "bigint") return value.toString();
   if (typeof value === "number" && type === "bigint") {
@@ -36,17 +38,20 @@ function encodeValue(type: string, value: unknown, path: string): unknown {
   }
   if (Number.isSafeInteger(value)) return value;
   if (value instanceof Date && !Number.isNaN(value.getTime())) return value.toISOString();
-  if (Array.isArray(value)) return value.map((item, index) => encodeValue(type, item, `${path}[${index}]`));
+  if (Array.isArray(value)) return value.map((item, index) => encodeValue(type, item, `${path}[${index}]`, apiLevel));
   // JSON has null for NaN, and the node reads null as 0, which can mean "the whole amount".
   if (Object.prototype.toString.call(value) !== "[object Object]") {
     throw new TypeError(`${path} has the invalid value ${String(value)}`);
   }
-  checkZeroAmount(type, value as object, path);
+  if (apiLevel < ZERO_REFUSED_SINCE) checkZeroAmount(type, value as object, path);
   const fields = fieldsOf(type);
   const members = Object.entries(value as object).filter(([, member]) => member !== undefined);
   // Members that are not in the schema are passed on: the node accepts text keys, and refuses unknown names.
   return Object.fromEntries(
-    members.map(([name, member]) => [name, encodeValue(fields.get(name)?.type ?? "", member, `${path}.${name}`)]),
+    members.map(([name, member]) => [
+      name,
+      encodeValue(fields.get(name)?.type ?? "", member, `${path}.${name}`, apiLevel),
+    ]),
   );
 }
 

@@ -20,7 +20,7 @@ export async function call(
 ): Promise<unknown> {
   if (!Object.hasOwn(METHODS, name) || METHODS[name].isStream) throw new TypeError(`${name} is not a unary method`);
   const { path, input, output, isIdempotent } = METHODS[name];
-  const body = encode(input, request);
+  const body = encode(input, request, cluster.apiLevel);
   return withRetries(cluster, isIdempotent, options, async (attempt, signal) => {
     if (requiresChecks(cluster, path)) await runChecks(cluster, path, attempt, signal);
     return decode(output, await post(cluster, attempt, path, body, signal));

@@ -100,7 +100,8 @@ export class Session {
 
   #request(input: readonly CommandInput[]): Request {
     const [number, commands] = [++this.#lastNumber, input.map(withId)];
-    return { number, commands, params: checkSize(encode(METHODS.Session.input, { requestNumber: number, commands })) };
+    const params = encode(METHODS.Session.input, { requestNumber: number, commands }, this.#cluster.apiLevel);
+    return { number, commands, params: checkSize(params) };
   }
 
   /** Returns the requests that register these timers again. */

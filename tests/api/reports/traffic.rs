@@ -151,7 +151,9 @@ impl Traffic {
     /// Returns a new transfer, or a capture or reversal of the previous one.
     fn transfer(&mut self, id: &Bytes) -> Body {
         match (self.rng.below(4), self.transfers.last().cloned()) {
-            (0, Some((transfer_id, _))) => Body::PostPending(pb::PostPending { transfer_id, amount: 1 }),
+            (0, Some((transfer_id, _))) => {
+                Body::PostPending(pb::PostPending { transfer_id, amount: 1, full_amount: false })
+            }
             (1, Some((original_id, it))) => {
                 let transfer = Some(transfer(it.credit_account_id, it.debit_account_id, it.asset_id, 1));
                 Body::ReverseTransfer(pb::ReverseTransfer { original_id, transfer })

@@ -17,7 +17,13 @@ async fn a_payer_sees_the_position_of_the_payee_only_with_permission() {
     set_up(node).await;
     grant(node, "ann", pb::Role::Trader, Over::AccountId(ANN)).await;
     let limits = Some(pb::TradingLimits { position_max: 5, ..Default::default() });
-    node.accept(command(Body::SetTradingLimits(pb::SetTradingLimits { account_id: BOB, asset_id: USD, limits }))).await;
+    node.accept(command(Body::SetTradingLimits(pb::SetTradingLimits {
+        account_id: BOB,
+        asset_id: USD,
+        limits,
+        clear: None,
+    })))
+    .await;
 
     let payment = command(Body::Transfer(transfer(ANN, BOB, USD, 6)));
     let mut commands = pb::command_service_client::CommandServiceClient::new(channel(&pki, "ann", node));

@@ -184,7 +184,11 @@ impl Generator<'_> {
             let end = match self.rng.below(5) {
                 0 => return,
                 1 | 2 => Body::VoidPending(pb::VoidPending { transfer_id: transfer_id.clone() }),
-                _ => Body::PostPending(pb::PostPending { transfer_id: transfer_id.clone(), amount: 60 }),
+                _ => Body::PostPending(pb::PostPending {
+                    transfer_id: transfer_id.clone(),
+                    amount: 60,
+                    full_amount: false,
+                }),
             };
             self.send(end).await;
         }

@@ -253,10 +253,10 @@ pub fn every_command(objects: &Objects) -> Vec<Body> {
         market(MARKET, "X/USD", AAPL),
         Body::SetMarketPhase(pb::SetMarketPhase { market_id: MARKET, phase: pb::Phase::Continuous.into() }),
         Body::SetMarketSchedule(pb::SetMarketSchedule { market_id: MARKET, changes: Vec::new() }),
-        Body::SetPriceBands(pb::SetPriceBands { market_id: MARKET, bands: None }),
-        Body::SetTradingLimits(pb::SetTradingLimits { account_id: ANN, asset_id: USD, limits: None }),
+        Body::SetPriceBands(pb::SetPriceBands { market_id: MARKET, bands: None, clear: None }),
+        Body::SetTradingLimits(pb::SetTradingLimits { account_id: ANN, asset_id: USD, limits: None, clear: None }),
         Body::Transfer(transfer(ANN, BOB, USD, 1)),
-        Body::PostPending(pb::PostPending { transfer_id: objects.transfer.clone(), amount: 1_000 }),
+        Body::PostPending(pb::PostPending { transfer_id: objects.transfer.clone(), amount: 1_000, full_amount: false }),
         Body::NewOrder(order(ANN, pb::Side::Buy, 1, 1)),
         Body::BuyPurchase(pb::BuyPurchase { purchase_id, order: Some(order(ANN, pb::Side::Buy, 1, 1)) }),
         Body::ReplaceOrder(pb::ReplaceOrder {

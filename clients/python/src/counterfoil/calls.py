@@ -11,7 +11,7 @@ from typing import Any
 
 from . import messages as m
 from .amounts import Amount
-from .fields import Day, Id, Time
+from .fields import OMITTED, Day, Id, Time
 from .stubs import Stubs
 
 
@@ -515,6 +515,8 @@ class AsyncCalls:
         from_date: Day | None = None,
         income_statement: bool = False,
         include_stock_value: bool = False,
+        infer_closing_entries: bool = False,
+        include_closing_entries: bool = False,
         page_size: int = 1000,
     ) -> m.GetTrialBalanceResponse:
         """Returns a trial balance or an income statement, by account, name prefix or account type.
@@ -537,6 +539,8 @@ class AsyncCalls:
             from_date=from_date,
             income_statement=income_statement,
             include_stock_value=include_stock_value,
+            infer_closing_entries=infer_closing_entries,
+            include_closing_entries=include_closing_entries,
         )
 
     def list_trial_balance_rows(
@@ -554,6 +558,8 @@ class AsyncCalls:
         from_date: Day | None = None,
         income_statement: bool = False,
         include_stock_value: bool = False,
+        infer_closing_entries: bool = False,
+        include_closing_entries: bool = False,
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.TrialBalanceRow]:
@@ -575,6 +581,8 @@ class AsyncCalls:
             from_date=from_date,
             income_statement=income_statement,
             include_stock_value=include_stock_value,
+            infer_closing_entries=infer_closing_entries,
+            include_closing_entries=include_closing_entries,
         )
 
     async def run_backup(self, *, kind: m.BackupKind = m.BackupKind.UNSPECIFIED) -> m.RunBackupResponse:
@@ -730,6 +738,26 @@ class AsyncCalls:
             at_time=at_time,
             consistency=consistency,
             by_asset=by_asset,
+        )
+
+    async def get_profit(
+        self,
+        *,
+        account_id: int | str = 0,
+        currency_asset_id: int | str = 0,
+        from_time: Time = 0,
+        until_time: Time = 0,
+        consistency: m.Consistency | None = None,
+    ) -> m.GetProfitResponse:
+        """Returns an account's profit and loss in a period, in a currency that the caller chooses."""
+        return await self._ask(
+            self.stubs.trading.GetProfit,
+            "",
+            account_id=account_id,
+            currency_asset_id=currency_asset_id,
+            from_time=from_time,
+            until_time=until_time,
+            consistency=consistency,
         )
 
     async def get_trade(self, *, trade_id: int = 0, consistency: m.Consistency | None = None) -> m.GetTradeResponse:
@@ -1179,7 +1207,8 @@ class AsyncCalls:
         key: str = "",
         transfer_id: Id = b"",
         transfer_key: str = "",
-        amount: Amount = 0,
+        amount: Amount = OMITTED,
+        full_amount: bool = False,
     ) -> m.CommandResult:
         """Reverses a transfer, in full or in part, given only its id."""
         return await self._ask(
@@ -1190,6 +1219,27 @@ class AsyncCalls:
             transfer_id=transfer_id,
             transfer_key=transfer_key,
             amount=amount,
+            full_amount=full_amount,
+        )
+
+    async def close_income(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        name_prefix: str = "",
+        through_date: Day | None = None,
+        equity_account_id: int | str = 0,
+    ) -> m.CommandResult:
+        """Moves the balances of revenue and expense accounts to an equity account, as closing entries."""
+        return await self._ask(
+            self.stubs.operation.CloseIncome,
+            "result",
+            id=id,
+            key=key,
+            name_prefix=name_prefix,
+            through_date=through_date,
+            equity_account_id=equity_account_id,
         )
 
     async def get_plant(self, *, plant_id: int = 0, consistency: m.Consistency | None = None) -> m.Plant:
@@ -2220,6 +2270,8 @@ class Calls:
         from_date: Day | None = None,
         income_statement: bool = False,
         include_stock_value: bool = False,
+        infer_closing_entries: bool = False,
+        include_closing_entries: bool = False,
         page_size: int = 1000,
     ) -> m.GetTrialBalanceResponse:
         """Returns a trial balance or an income statement, by account, name prefix or account type.
@@ -2242,6 +2294,8 @@ class Calls:
             from_date=from_date,
             income_statement=income_statement,
             include_stock_value=include_stock_value,
+            infer_closing_entries=infer_closing_entries,
+            include_closing_entries=include_closing_entries,
         )
 
     def list_trial_balance_rows(
@@ -2259,6 +2313,8 @@ class Calls:
         from_date: Day | None = None,
         income_statement: bool = False,
         include_stock_value: bool = False,
+        infer_closing_entries: bool = False,
+        include_closing_entries: bool = False,
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.TrialBalanceRow]:
@@ -2280,6 +2336,8 @@ class Calls:
             from_date=from_date,
             income_statement=income_statement,
             include_stock_value=include_stock_value,
+            infer_closing_entries=infer_closing_entries,
+            include_closing_entries=include_closing_entries,
         )
 
     def run_backup(self, *, kind: m.BackupKind = m.BackupKind.UNSPECIFIED) -> m.RunBackupResponse:
@@ -2424,6 +2482,26 @@ class Calls:
             at_time=at_time,
             consistency=consistency,
             by_asset=by_asset,
+        )
+
+    def get_profit(
+        self,
+        *,
+        account_id: int | str = 0,
+        currency_asset_id: int | str = 0,
+        from_time: Time = 0,
+        until_time: Time = 0,
+        consistency: m.Consistency | None = None,
+    ) -> m.GetProfitResponse:
+        """Returns an account's profit and loss in a period, in a currency that the caller chooses."""
+        return self._ask(
+            self.stubs.trading.GetProfit,
+            "",
+            account_id=account_id,
+            currency_asset_id=currency_asset_id,
+            from_time=from_time,
+            until_time=until_time,
+            consistency=consistency,
         )
 
     def get_trade(self, *, trade_id: int = 0, consistency: m.Consistency | None = None) -> m.GetTradeResponse:
@@ -2852,7 +2930,8 @@ class Calls:
         key: str = "",
         transfer_id: Id = b"",
         transfer_key: str = "",
-        amount: Amount = 0,
+        amount: Amount = OMITTED,
+        full_amount: bool = False,
     ) -> m.CommandResult:
         """Reverses a transfer, in full or in part, given only its id."""
         return self._ask(
@@ -2863,6 +2942,27 @@ class Calls:
             transfer_id=transfer_id,
             transfer_key=transfer_key,
             amount=amount,
+            full_amount=full_amount,
+        )
+
+    def close_income(
+        self,
+        *,
+        id: Id = b"",
+        key: str = "",
+        name_prefix: str = "",
+        through_date: Day | None = None,
+        equity_account_id: int | str = 0,
+    ) -> m.CommandResult:
+        """Moves the balances of revenue and expense accounts to an equity account, as closing entries."""
+        return self._ask(
+            self.stubs.operation.CloseIncome,
+            "result",
+            id=id,
+            key=key,
+            name_prefix=name_prefix,
+            through_date=through_date,
+            equity_account_id=equity_account_id,
         )
 
     def get_plant(self, *, plant_id: int = 0, consistency: m.Consistency | None = None) -> m.Plant:

@@ -17,8 +17,9 @@ from .amounts import ZERO, exact, from_units, to_units
 from .commands import Command
 from .enums import OpenEnum
 from .facts import Facts, asset_of
-from .fields import FrozenDict, calendar_date, check_zero, id_bytes, integer, nanoseconds
+from .fields import NOT_GIVEN, FrozenDict, calendar_date, check_zero, id_bytes, integer, nanoseconds
 from .notations import asset_path, is_date, is_repeated, is_time, option
+from .presence import has_presence_rules, state_presence
 from .references import References, reusable
 from .v1 import commands_pb2
 
@@ -80,6 +81,9 @@ class Plan:
         # The check of each field that is neither an amount nor a message.
         self.checks = {field.name: _check(field) for field in descriptor.fields if not field.message_type}
         self.defaults: dict[str, Any] = {} if self.type is None else dict(vars(self.type()))
+        # A decoded message has a plain zero or False.
+        self.plain_zeros = {it.name: it.default_value for it in descriptor.fields if self.defaults.get(it.name) is NOT_GIVEN}
+        self.has_presence_rules = has_presence_rules(descriptor)
         self.references = References(descriptor)
         self.has_asset_code = "asset_code" in self.defaults and "asset_code" not in descriptor.fields_by_name
 
@@ -164,8 +168,9 @@ def body_field(command: Command) -> Any:
 class Codec:
     """Encodes and decodes messages. Raises `facts.MissingFact` if a required scale or name is not cached yet."""
 
-    def __init__(self, facts: Facts) -> None:
+    def __init__(self, facts: Facts, api_level: int | None = None) -> None:
         self.facts = facts
+        self._api_level = api_level
 
     def _scale(self, field: Field, scope: Scope) -> int:
         scale: int = self.facts.get("scale", asset_of(field.path, scope.find, self.facts)) + field.places
@@ -210,10 +215,13 @@ class Codec:
             else:
                 fields[name] = self.encode(given, field.inner, scope)
         try:
-            return plan.protobuf(**fields)
+            encoded = plan.protobuf(**fields)
         except (TypeError, ValueError):
             _raise_field_error(plan, value, fields)
             raise
+        if plan.has_presence_rules:
+            state_presence(resolved, encoded, self._api_level)
+        return encoded
 
     def _encode_list(self, field: Field, given: Any, scope: Scope) -> list[Any]:
         """Converts per-leg amounts, metadata or a list of messages."""
@@ -237,7 +245,7 @@ class Codec:
         plan, scope = _plan(message.DESCRIPTOR), Scope(message, outer)
         if plan.type is messages.Event:
             return self._event(message, scope)
-        values = plan.defaults.copy()
+        values = plan.defaults | plan.plain_zeros
         unit, scale = None, 0
         for descriptor, value in message.ListFields():
             name = descriptor.name

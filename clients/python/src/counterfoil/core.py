@@ -60,7 +60,7 @@ class Core:
         self.detector = FailoverDetector(nodes, self.ledger)
         # The check leaves half of the deadline for the write.
         self.ledger_check = LedgerCheck(nodes, ledger, min(options.attempt, options.deadline / 2))
-        self.codec = Codec(self.facts)
+        self.codec = Codec(self.facts, ledger.api_level)
         self.stubs = Stubs(self.call)
         self.levels = Levels(self.stubs, self.ledger)
 

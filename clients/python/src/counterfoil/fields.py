@@ -32,6 +32,17 @@ Stored = TypeVar("Stored")
 OMITTED = Decimal(0)
 
 
+class GivenZero(Decimal):
+    """A zero that was given for a `NonZero` field, and has passed `check_zero`."""
+
+
+class OmittedNumber(int):
+    """The value of an omitted setting that is a number or a bool. It equals 0 and False."""
+
+
+NOT_GIVEN: Any = OmittedNumber()
+
+
 def integer(value: Any, name: str) -> int:
     """Returns `value` as an int. Raises TypeError for a bool, a float or any other type that is not an integer."""
     if isinstance(value, bool) or not hasattr(value, "__index__"):
@@ -86,7 +97,7 @@ def nanoseconds(value: Any, name: str) -> int:
 
 def check_zero(zero: Amount, name: str, meaning: str, strict: bool) -> None:
     """Refuses, or warns about, a calculated zero in a field whose 0 has a special meaning."""
-    if isinstance(zero, int) or zero is OMITTED:
+    if isinstance(zero, (int, GivenZero)) or zero is OMITTED:
         return
     problem = f"{name} is {zero!r}, but zero means {meaning}: omit the field if you intend that"
     if strict:
@@ -142,10 +153,10 @@ class ExactOrNone(_Field[Amount | None, Decimal | None]):
 
 
 class NonZero(_Field[Amount, Decimal]):
-    """Like `Exact`, for an amount whose 0 has a special meaning. Omitting it or passing the int 0 selects that meaning.
+    """Like `Exact`, for an amount whose 0 has a special meaning. Omitting it selects that meaning.
 
-    Any other zero was probably calculated. It is an error if `strict`, and otherwise a warning, because programs for
-    earlier releases may rely on it.
+    So does the int 0, unless `presence` refuses it. Any other zero was probably calculated. It is an error if `strict`, and
+    otherwise a warning, because programs for earlier releases may rely on it.
     """
 
     _default = OMITTED
@@ -158,11 +169,11 @@ class NonZero(_Field[Amount, Decimal]):
         number = exact(value, self._full_name)
         if not number:
             check_zero(value, self._full_name, self._meaning, self._strict)
-        return number or OMITTED
+        return number or GivenZero()
 
 
 class Copyable(Exact):
-    """Like `Exact`, for an amount in a response that can be copied to a `NonZero` field even if it is not set."""
+    """Like `Exact`, for a setting that can be omitted, or an amount in a response that can be copied to a `NonZero` field."""
 
     _default = OMITTED
 
@@ -260,6 +271,15 @@ class Lifetime(Duration):
         if value == timedelta(0):
             raise ValueError(f"{self._full_name} must be a positive whole number of seconds, not {value}")
         return super()._convert(value)
+
+
+class LifetimeSetting(Lifetime):
+    """Like `Lifetime`, for a setting that can be omitted."""
+
+    _default = NOT_GIVEN
+
+    def _convert(self, value: int | timedelta | None) -> int:
+        return self._default if value is None or isinstance(value, OmittedNumber) else super()._convert(value)
 
 
 class FrozenDict(dict[str, str]):

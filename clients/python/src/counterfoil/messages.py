@@ -16,6 +16,7 @@ from typing import Literal, TypeAlias
 
 from .enums import OpenEnum
 from .fields import (
+    NOT_GIVEN,
     Bytes,
     BytesOrNone,
     Copyable,
@@ -25,6 +26,7 @@ from .fields import (
     ExactOrNone,
     LegAmounts,
     Lifetime,
+    LifetimeSetting,
     Metadata,
     NonZero,
     Reference,
@@ -1238,6 +1240,12 @@ class Leg:
     up_to: bool = False
     debit_account_id: Reference = Reference()
     credit_account_id: Reference = Reference()
+    # Whether the amount is the part that the previous leg did not move, as for a payment from several sources in order.
+    # The previous leg must have `up_to` and the same asset, and this leg's `amount` must be 0.
+    takes_rest: bool = False
+    # Whether a hold pays this leg from what its earlier legs credit to the debit account, as for a fee that the payee
+    # pays. The hold reserves nothing for it. It cannot be combined with `up_to` or `takes_rest`.
+    from_proceeds: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -1271,7 +1279,7 @@ class Transaction:
     """
 
     # 1 to 1,000 legs, which are applied in order. A leg can spend what an earlier leg received. A pending transaction
-    # has at most 100 legs, and a leg cannot reserve funds that an earlier leg would provide.
+    # has at most 100 legs, and only a leg with `from_proceeds` can rely on an earlier leg.
     legs: Sequence[Leg] = ()
     # A description for statements: up to 1,024 bytes, without control characters.
     memo: str = ""
@@ -1292,6 +1300,10 @@ class Transaction:
     # Whether to post even beyond the funds and limits of the accounts, as for a chargeback. Requires the controller
     # role on every account, and appears in the audit trail. Not allowed for a pending transaction.
     force: bool = False
+    # Whether revenue and equity accounts may go below zero in a currency, as in a reversal. It has an effect only if
+    # the caller may create money, or keeps the books to which the account is local. Not allowed for a pending
+    # transaction.
+    allow_deficit: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -1370,6 +1382,23 @@ class ClosePeriod:
 
 
 @dataclass(frozen=True, kw_only=True)
+class MarkClosingEntry:
+    """Marks an earlier transaction or transfer as a closing entry, or as an ordinary one.
+
+    Income statements omit a closing entry and its reversals, if it posts only to revenue, expense and equity accounts.
+    The newest mark applies, and overrides the metadata `entry`. A mark changes no balance, so the entry may be in a
+    closed period.
+    """
+
+    # The id of the transaction or transfer, which must be within the key window. A reversal has no mark of its own.
+    entry_id: Bytes = Bytes()
+    # A text key, in place of `entry_id`.
+    entry_key: str = ""
+    # Whether to mark the entry as ordinary instead, so that income statements count it.
+    ordinary: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
 class SetPrefixRole:
     """Grants or revokes a role over every account whose name is, or is below, a prefix.
 
@@ -1417,6 +1446,10 @@ class LegChanged:
     expires_at: Timestamp = Timestamp()
     # Whether the command was allowed to exceed the limits of the accounts.
     forced: bool = False
+    # Whether the leg left a revenue or equity account below zero, because the command allowed a deficit.
+    in_deficit: bool = False
+    # Whether this is a leg of a hold that reserves nothing, because earlier legs fund it.
+    from_proceeds: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -1450,6 +1483,17 @@ class Annotations:
     metadata: Metadata = Metadata()
     # Empty if the command gave no date.
     effective_date: Date = Date()
+
+
+@dataclass(frozen=True, kw_only=True)
+class ClosingEntryMarked:
+    """A transaction or transfer was marked as a closing entry, or as an ordinary one."""
+
+    entry_id: Bytes = Bytes()
+    # The entry's first event, which identifies it even if its id is used again.
+    entry_sequence: int = 0
+    # Whether the entry was marked as ordinary.
+    ordinary: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -1530,8 +1574,28 @@ class Balance:
     may_issue: bool | None = None
     # The highest balance that the account may reach.
     balance_max: ExactOrNone = ExactOrNone()
+    # The amounts on the account's normal side, with those of incoming holds. Unset for a past balance.
+    normal: NormalBalance | None = None
     # The code of the asset, which the client adds.
     asset_code: str = field(default="", compare=False)
+
+
+@dataclass(frozen=True, kw_only=True)
+class NormalBalance:
+    """
+    A balance on its account's normal side: debits minus credits for asset and expense accounts, and credits minus
+    debits for all others.
+    """
+
+    asset_id: int = 0
+    # The settled amount.
+    posted: Exact = Exact()
+    # The amount that holds will add.
+    pending_in: Exact = Exact()
+    # The amount that holds and other reservations will take.
+    pending_out: Exact = Exact()
+    # `posted` minus `pending_out` and blocked stock.
+    available: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3851,6 +3915,7 @@ class Command:
     mass_quote: MassQuote | None = None
     set_quote_protection: SetQuoteProtection | None = None
     set_rate_limits: SetRateLimits | None = None
+    mark_closing_entry: MarkClosingEntry | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3901,27 +3966,57 @@ class SetAccountState:
     account_id: Reference = Reference()
     # Freezing one side while the other is frozen freezes both. The event has the resulting state.
     state: AccountState = AccountState.UNSPECIFIED
+    # Lifts the freeze that `state` names, and keeps a freeze of the other side. It is never set in an event.
+    lift: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
+class ClearedSettings:
+    """The settings that a command sets to zero or false, which removes a limit.
+
+    Protobuf does not distinguish those values from an omitted field. A command that has this message, even an empty
+    one, keeps every other setting that is zero or false in the request. At API level 5, an omitted message counts as an
+    empty one.
+    """
+
+    # For SetAccountAsset.
+    allowed: bool = False
+    credit_limit: bool = False
+    # For SetTradingLimits.
+    order_max: bool = False
+    open_max: bool = False
+    position_max: bool = False
+    # For SetPriceBands.
+    static_band: bool = False
+    dynamic_band: bool = False
+    auction_seconds: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
 class SetAccountAsset:
-    """Sets an account's credit limit for one asset, and whether the account may receive the asset."""
+    """Sets an account's credit limit for one asset, and whether the account may receive the asset.
+
+    At API level 5, an omitted setting keeps its value. The event has the resulting `allowed` and `credit_limit`.
+    """
 
     account_id: Reference = Reference()
     asset_id: Reference = Reference()
     # Whether the account may receive the asset. Applies only to restricted accounts.
-    allowed: bool = False
+    allowed: bool = NOT_GIVEN
     # The amount by which the available balance may go below zero. For an issuer, and for an asset or expense account, 0
     # means no limit unless `may_issue` is false. Below feature level 4, an issuer's limit has no effect.
-    credit_limit: Exact = Exact()
+    credit_limit: Copyable = Copyable()
     # True lets the account go below zero in this asset without a limit. False limits any account to `credit_limit`,
     # even if that is 0.
     may_issue: bool | None = None
     # The highest balance that the account may reach, as credits minus debits. 0 keeps an asset account from being
     # overdrawn. Open orders and holds that would credit the account count.
     balance_max: ExactOrNone = ExactOrNone()
-    # Removes `may_issue` and `balance_max` if they are omitted. By default, they are kept.
+    # Removes `may_issue` and `balance_max` if they are omitted. By default, they are kept. Without `clear`, it also
+    # resets an omitted `allowed` and `credit_limit` at API level 5.
     reset_omitted: bool = False
+    # The settings to set to zero or false. It is never set in an event.
+    clear: ClearedSettings | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4018,8 +4113,11 @@ class SetPriceBands:
     """Sets a market's price bands, which limit how far from a reference price an order may trade."""
 
     market_id: int = 0
-    # The new price bands. Leave unset to remove them.
+    # The new price bands. At API level 5, an omitted setting keeps its value, and below it the setting is removed. The
+    # event has the resulting bands.
     bands: PriceBands | None = None
+    # The settings to remove. It is never set in an event.
+    clear: ClearedSettings | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4031,11 +4129,11 @@ class PriceBands:
     """
 
     # The maximum deviation from the last auction price, in millionths, up to 1,000,000. 0 disables the band.
-    static_band: int = 0
+    static_band: int = NOT_GIVEN
     # The maximum deviation from the last trade price, in millionths, up to 1,000,000. 0 disables the band.
-    dynamic_band: int = 0
+    dynamic_band: int = NOT_GIVEN
     # The duration of the auction that a breach triggers, up to 86,400 seconds. 0 cancels the order's remainder instead.
-    auction_seconds: Lifetime = Lifetime()
+    auction_seconds: LifetimeSetting = LifetimeSetting()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4044,8 +4142,11 @@ class SetTradingLimits:
 
     account_id: Reference = Reference()
     asset_id: Reference = Reference()
-    # The new limits. Leave unset to remove them.
+    # The new limits. At API level 5, an omitted limit keeps its value, and below it the limit is removed. The event has
+    # the resulting limits.
     limits: TradingLimits | None = None
+    # The limits to remove. It is never set in an event.
+    clear: ClearedSettings | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4094,8 +4195,10 @@ class PostPending:
     transfer_id: Bytes = Bytes()
     # A text key, in place of `transfer_id`.
     transfer_key: str = ""
-    # The amount to settle; 0 settles the full amount. The rest of the reservation is released.
+    # The amount to settle. The rest of the reservation is released. Below API level 5, 0 settles the full amount.
     amount: NonZero = NonZero("the full amount", strict=True)
+    # Settles the full amount, in place of `amount`. JSON and the Python client set it if `amount` is omitted.
+    full_amount: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4930,6 +5033,8 @@ class GetAccountResponse:
     position: Position | None = None
     # The account's trading limits by asset. Assets without limits are omitted.
     trading_limits: Sequence[SetTradingLimits] = ()
+    # The amounts that are held for the account in assets of which it has no balance yet.
+    expected: Sequence[NormalBalance] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -5303,6 +5408,9 @@ class GetTrialBalanceResponse:
     next_page_token: str = ""
     # The sequence that the report reflects.
     position: Position | None = None
+    # The first events of the unmarked entries that `infer_closing_entries` has omitted, up to 100. Returned with the
+    # first page only.
+    inferred_closing_entries: Sequence[int] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -6048,6 +6156,50 @@ class MarketPosition:
     # Whether the cancellation or correction of an older trade has left `cost` and `average_price` inexact, until the
     # balance next reaches zero. `realised` + `unrealised` is still exact.
     cost_is_estimate: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
+class GetProfitResponse:
+    """Get profit response."""
+
+    # The assets that the account held or moved in the period, in id order.
+    assets: Sequence[AssetProfit] = ()
+    # The sum over all assets; unset if one of them has no `profit`.
+    total: Profit | None = None
+    # The start of the period: the request's, or the time of the upgrade to feature level 5; 0 if it covers the whole
+    # history.
+    from_time: Timestamp = Timestamp()
+    position: Position | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class AssetProfit:
+    """An account's result in one asset."""
+
+    asset_id: int = 0
+    opening_quantity: Exact = Exact()
+    closing_quantity: Exact = Exact()
+    # Unset if no markets gave a rate between the asset and the currency at a time that required one.
+    profit: Profit | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class Profit:
+    """The values of a period. Each amount is converted at the marks of its own time."""
+
+    currency_asset_id: int = 0
+    opening_value: Exact = Exact()
+    # The value that came in, minus the value that went out, other than through the account's trades.
+    transferred: Exact = Exact()
+    # The value that trades moved into the asset, including `fees`. It is 0 in the total.
+    traded: Exact = Exact()
+    closing_value: Exact = Exact()
+    # The fees paid, minus rebates, in the markets that have this base asset.
+    fees: Exact = Exact()
+    # The profit after fees: `closing_value` - `opening_value` - `transferred` - `traded`.
+    net: Exact = Exact()
+    # An amount precedes the first price of an asset, and is converted at that price.
+    uses_first_price: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -7158,6 +7310,7 @@ EventKind: TypeAlias = Literal[
     "quote_protection_set",
     "quote_protection_triggered",
     "rate_limits_set",
+    "closing_entry_marked",
     "market_suspended",
     "reference_price_set",
     "auction_rules_set",
@@ -7269,6 +7422,7 @@ EventBody: TypeAlias = (
     | SetQuoteProtection
     | QuoteProtectionTriggered
     | SetRateLimits
+    | ClosingEntryMarked
     | SuspendMarket
     | SetReferencePrice
     | SetAuctionRules
@@ -7392,4 +7546,5 @@ CommandBody: TypeAlias = (
     | MassQuote
     | SetQuoteProtection
     | SetRateLimits
+    | MarkClosingEntry
 )

@@ -46,6 +46,9 @@ pub enum Change {
     ImportsFollowCalendar,
     /// HTTP refuses an `Idempotency-Key` header that it cannot apply. Previously a key in the body made it ignore the header.
     IdempotencyKeyChecked,
+    /// A zero amount is refused in a post or a refund, and an omitted setting keeps its value. Previously that zero meant
+    /// the full amount, and the setting was reset.
+    FieldPresence,
     /// An income statement omits only marked closing entries. Previously it also omitted each entry that emptied revenue
     /// and expense accounts into equity.
     ClosingEntriesMarked,
@@ -64,7 +67,7 @@ impl Change {
             | Self::CurrencyScaleRequired
             | Self::ImportsStopAtExtras
             | Self::ImportsFollowCalendar => 4,
-            Self::IdempotencyKeyChecked | Self::ClosingEntriesMarked => 5,
+            Self::IdempotencyKeyChecked | Self::FieldPresence | Self::ClosingEntriesMarked => 5,
         }
     }
 }

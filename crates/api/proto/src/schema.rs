@@ -128,6 +128,18 @@ pub fn zero_means(field: &FieldDescriptor) -> Option<String> {
     text_option(&field.options(), "zero_means")
 }
 
+/// Returns whether a field without explicit presence keeps its current value if it is omitted.
+#[must_use]
+pub fn is_kept_if_omitted(field: &FieldDescriptor) -> bool {
+    option(&field.options(), "kept_if_omitted").is_some()
+}
+
+/// Returns whether an omitted amount means everything.
+#[must_use]
+pub fn is_all_if_omitted(field: &FieldDescriptor) -> bool {
+    option(&field.options(), "all_if_omitted").is_some()
+}
+
 /// Returns whether an amount or a price is in millionths of its asset's smallest unit.
 #[must_use]
 pub fn is_in_millionths(field: &FieldDescriptor) -> bool {

@@ -23,6 +23,7 @@ mod receipts;
 mod resolution;
 mod rework;
 mod sales;
+mod settings;
 mod supply;
 mod table;
 mod terms;
@@ -54,6 +55,7 @@ pub use receipts::*;
 pub use resolution::*;
 pub use rework::*;
 pub use sales::*;
+pub use settings::Setting;
 pub use supply::*;
 pub use table::Body;
 pub use terms::*;
@@ -354,6 +356,7 @@ impl Command {
         let level = self.body.since();
         match &self.annotations {
             None => level,
+            Some(annotations) if annotations.kept != 0 => level.max(Setting::KEPT_SINCE),
             Some(annotations) if annotations.request_hash.is_some() => level.max(Self::REQUEST_HASH_SINCE),
             Some(_) => level.max(3),
         }

@@ -8,6 +8,7 @@ use crate::auth::authenticate::{Caller, Permission};
 use crate::auth::charge::Charge;
 use crate::auth::command_ids::SharedIds;
 use crate::auth::fine_prices::would_misread;
+use crate::compat::translate_command;
 use crate::errors::ApiError;
 use crate::limits::{LEG_AMOUNTS_MAX, UTC_OFFSETS_MAX};
 use crate::sequencer::Batch;
@@ -255,9 +256,10 @@ impl<'a, N: Fn() -> Option<Timestamp>> BatchBuilder<'a, N> {
 
     /// Converts a command, checks it and adds it to the batch. The order of the checks decides which error a client gets.
     #[inline]
-    fn admit(&mut self, wire: pb::Command, position: Position, additions: Additions) -> Result<(), ApiError> {
+    fn admit(&mut self, mut wire: pb::Command, position: Position, additions: Additions) -> Result<(), ApiError> {
         let caller = self.caller;
         let locate = |invalid| position.locate(invalid);
+        translate_command(&mut wire, caller.profile()).map_err(locate)?;
         let mut command = convert(&wire, &self.now, locate)?;
         if additions.request_hash.is_some() {
             command.annotations.get_or_insert_default().request_hash = additions.request_hash;

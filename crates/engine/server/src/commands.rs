@@ -10,6 +10,7 @@ use crate::auth::authenticate::{Caller, Permission};
 use crate::auth::freshness::{CatchUp, Freshness};
 use crate::batch::{RequestMeta, batch, level_error, single};
 use crate::cancel_on_disconnect::requesting_field;
+use crate::compat::{command_warning, with_warning};
 use crate::errors::ApiError;
 use crate::field_check::check_fields;
 use crate::forward::{Client, Forwarder};
@@ -68,7 +69,9 @@ impl Commands {
 
     async fn execute_here(&self, message: pb::ExecuteRequest, caller: &Caller) -> RpcResult<pb::ExecuteResponse> {
         self.admit(message.command.as_slice(), caller).await?;
-        self.propose(single(message.command, None, caller, || self.sequencer.now())?, caller).await
+        let warning = command_warning(message.command.as_slice(), caller.profile());
+        let response = self.propose(single(message.command, None, caller, || self.sequencer.now())?, caller).await?;
+        Ok(with_warning(response, warning))
     }
 
     /// Executes a command of an operation that runs on this node, which must be the leader.
@@ -134,8 +137,9 @@ impl Commands {
         caller: &Caller,
     ) -> RpcResult<pb::SubmitResponse> {
         self.admit(&message.commands, caller).await?;
-        self.propose(batch(message.commands, self.config.batch_commands_max, caller, || self.sequencer.now())?, caller)
-            .await
+        let warning = command_warning(&message.commands, caller.profile());
+        let commands = batch(message.commands, self.config.batch_commands_max, caller, || self.sequencer.now())?;
+        Ok(with_warning(self.propose(commands, caller).await?, warning))
     }
 
     /// Returns whether to forward this request: this node is not the leader, and the request was not already forwarded.

@@ -381,7 +381,7 @@ impl Trader {
             false => pending.swap_remove(self.random.below(pending.len() as u64) as usize),
         };
         match self.random.below(2) {
-            0 => Body::PostPending(api::PostPending { transfer_id, amount: self.random.below(3) }),
+            0 => Body::PostPending(api::PostPending { transfer_id, amount: self.random.below(3), full_amount: false }),
             _ => Body::VoidPending(api::VoidPending { transfer_id }),
         }
     }

@@ -104,7 +104,7 @@ fn from_event(event: &Event) -> Option<Body> {
         Event::TradingLimitsSet(it) => Body::SetTradingLimits(it),
         Event::Transferred(it) => Body::Transfer(it.transfer?),
         Event::PendingPosted(it) => {
-            Body::PostPending(api::PostPending { transfer_id: it.transfer_id, amount: it.amount })
+            Body::PostPending(api::PostPending { transfer_id: it.transfer_id, amount: it.amount, full_amount: false })
         }
         Event::PendingVoided(it) => Body::VoidPending(api::VoidPending { transfer_id: it.transfer_id }),
         Event::OrderAccepted(it) => Body::NewOrder(it.order?),

@@ -236,7 +236,7 @@ fn foreign_commands_are_reconstructed_from_records() {
     for amount in [3, 0] {
         let (_, result) = world.send(pending.clone());
         let transfer_id = result.id;
-        world.send(Body::PostPending(api::PostPending { transfer_id, amount }));
+        world.send(Body::PostPending(api::PostPending { transfer_id, amount, full_amount: false }));
     }
     let (_, result) = world.send(pending);
     world.send(Body::VoidPending(api::VoidPending { transfer_id: result.id }));

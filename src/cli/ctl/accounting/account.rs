@@ -5,10 +5,14 @@ use bytes::Bytes;
 use super::accounts;
 use super::arguments::bound;
 use crate::cli::ctl::base::keys::user_data;
-use crate::cli::ctl::base::values::{new_id, parse};
+use crate::cli::ctl::base::values::{new_id, parse, positive};
 use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, print, words};
 use crate::cli::table::Table;
 use crate::client::{accounting, api, id_to_hex};
+use crate::proto::api_level::Change;
+
+/// The value that removes a trading limit.
+const NO_LIMIT: &str = "none";
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -65,8 +69,8 @@ pub enum Verb {
     },
     /// Close an account permanently; all its balances must be zero
     Close(StateChange),
-    /// Set an account's trading limits for one asset. Each limit is a decimal amount of that asset; a limit that is
-    /// omitted or 0 is removed
+    /// Set an account's trading limits for one asset. Each limit is a decimal amount of that asset, or `none` to remove
+    /// it. An omitted limit stays as it is; below API level 5, a limit that is omitted or 0 is removed
     SetLimits {
         /// Account name or number
         account: Account,
@@ -74,15 +78,15 @@ pub enum Verb {
         #[arg(long)]
         asset: String,
         /// Maximum amount that one order may reserve; a buy reserves the quote asset, a sell the base asset
-        #[arg(long, default_value = "0", hide_default_value = true)]
-        order_max: String,
+        #[arg(long)]
+        order_max: Option<String>,
         /// Maximum total amount that the account may have reserved, including a new order; checked when an order is
         /// placed or increased
-        #[arg(long, default_value = "0", hide_default_value = true)]
-        open_max: String,
+        #[arg(long)]
+        open_max: Option<String>,
         /// Maximum position: the account's balance plus the quantity that its open orders would buy
-        #[arg(long, default_value = "0", hide_default_value = true)]
-        position_max: String,
+        #[arg(long)]
+        position_max: Option<String>,
         #[command(flatten)]
         key: Key,
     },
@@ -99,8 +103,8 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Set an account's limits for an asset, and whether it may receive the asset. An omitted option resets its
-    /// setting to the default, except for --may-issue and --balance-max
+    /// Set an account's limits for an asset, and whether it may receive the asset. An omitted setting stays as it
+    /// is; below API level 5, an omitted --credit-limit is 0 and the asset is allowed
     SetAsset {
         /// Account name or number
         account: Account,
@@ -108,13 +112,16 @@ pub enum Verb {
         #[arg(long)]
         asset: String,
         /// Stop the account from receiving the asset; it keeps its balance. Affects only accounts created with
-        /// --restricted [default: allow]
+        /// --restricted
         #[arg(long)]
         forbid: bool,
+        /// Let the account receive the asset. This is the default if no other setting is given
+        #[arg(long, conflicts_with = "forbid")]
+        allow: bool,
         /// Credit limit: how far below zero the available balance may go, as a decimal amount of the asset. An issuer
         /// and an asset or expense account have no limit until one is set
-        #[arg(long, default_value = "0")]
-        credit_limit: String,
+        #[arg(long)]
+        credit_limit: Option<String>,
         /// With true, the account may go below zero in this asset without a limit; with false, even a credit limit of 0
         /// applies [default: unchanged; initially true for an issuer]
         #[arg(long, value_name = "BOOLEAN")]
@@ -122,7 +129,7 @@ pub enum Verb {
         /// Highest balance, as credits minus debits; 0 keeps an asset account from being overdrawn [default: unchanged]
         #[arg(long, value_name = "AMOUNT", allow_negative_numbers = true)]
         balance_max: Option<String>,
-        /// Also reset --may-issue and --balance-max if they are omitted
+        /// Reset every omitted setting to its default
         #[arg(long)]
         reset_omitted: bool,
         #[command(flatten)]
@@ -171,16 +178,28 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Close(change) => set_state(context, change, api::AccountState::Closed).await,
         Verb::SetLimits { account, asset, order_max, open_max, position_max, key } => {
             let asset = context.names.asset(&asset).await?;
-            let limit = |option, text: &str| parse(option, text, asset.scale);
+            let has_presence = context.has(Change::FieldPresence);
+            let limit = |option: &'static str, text: Option<&str>| match text {
+                None | Some(NO_LIMIT) => Ok(0),
+                Some(text) if has_presence => positive(option, text, asset.scale),
+                Some(text) => parse(option, text, asset.scale),
+            };
             let limits = api::TradingLimits {
-                order_max: limit("--order-max", &order_max)?,
-                open_max: limit("--open-max", &open_max)?,
-                position_max: limit("--position-max", &position_max)?,
+                order_max: limit("--order-max", order_max.as_deref())?,
+                open_max: limit("--open-max", open_max.as_deref())?,
+                position_max: limit("--position-max", position_max.as_deref())?,
+            };
+            let clear = api::ClearedSettings {
+                order_max: order_max.as_deref() == Some(NO_LIMIT),
+                open_max: open_max.as_deref() == Some(NO_LIMIT),
+                position_max: position_max.as_deref() == Some(NO_LIMIT),
+                ..Default::default()
             };
             let set = api::SetTradingLimits {
                 account_id: context.account(&account).await?,
                 asset_id: asset.asset_id,
                 limits: Some(limits),
+                clear: context.cleared(clear),
             };
             context.execute(key, api::command::Body::SetTradingLimits(set)).await
         }
@@ -189,13 +208,19 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let assign = api::AssignSelfTradeGroup { account_id, group: group.unwrap_or_default() };
             context.execute(key, api::command::Body::AssignSelfTradeGroup(assign)).await
         }
-        Verb::SetAsset { account, asset, forbid, credit_limit, may_issue, balance_max, reset_omitted, key } => {
+        Verb::SetAsset { account, asset, forbid, allow, credit_limit, may_issue, balance_max, reset_omitted, key } => {
             let asset = context.names.asset(&asset).await?;
+            let credit_limit = credit_limit.map(|text| parse("--credit-limit", &text, asset.scale)).transpose()?;
+            let has_terms = credit_limit.is_some() || may_issue.is_some() || balance_max.is_some();
+            let keeps_allowed = has_terms && !allow && !reset_omitted && context.has(Change::FieldPresence);
+            let clear =
+                api::ClearedSettings { allowed: forbid, credit_limit: credit_limit == Some(0), ..Default::default() };
             let terms = api::SetAccountAsset {
                 account_id: context.account(&account).await?,
                 asset_id: asset.asset_id,
-                allowed: !forbid,
-                credit_limit: parse("--credit-limit", &credit_limit, asset.scale)?,
+                allowed: !forbid && !keeps_allowed,
+                credit_limit: credit_limit.unwrap_or(0),
+                clear: context.cleared(clear).filter(|_| !reset_omitted),
                 may_issue,
                 reset_omitted,
                 balance_max: balance_max.map(|text| bound("--balance-max", &text, asset.scale)).transpose()?,

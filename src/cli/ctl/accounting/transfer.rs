@@ -8,6 +8,7 @@ use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Expiry,
 use crate::cli::table::{Facts, Table, amount, nonzero, time};
 use crate::client::{api, id_to_hex};
 use crate::core::types::CommandId;
+use crate::proto::api_level::Change;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -149,7 +150,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::Post { transfer, amount, key } => {
             let amount = transfer.amount(context, amount.as_deref()).await?;
-            let post = api::PostPending { transfer_id: transfer.id(), amount };
+            let full_amount = amount == 0 && context.has(Change::FieldPresence);
+            let post = api::PostPending { transfer_id: transfer.id(), amount, full_amount };
             context.execute(key, api::command::Body::PostPending(post)).await
         }
         Verb::Void { transfer, key } => {
@@ -181,7 +183,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
 
 async fn reverse(context: &mut Context, original: &Reference, part: Option<&str>, key: Key) -> Result<(), CliError> {
     let amount = original.amount(context, part).await?;
-    let request = api::RefundTransferRequest { transfer_id: original.id(), amount, ..Default::default() };
+    let full_amount = amount == 0 && context.has(Change::FieldPresence);
+    let request = api::RefundTransferRequest { transfer_id: original.id(), amount, full_amount, ..Default::default() };
     context.operate(&key, request, &[("transfer_id", "TRANSFER")]).await.map(drop)
 }
 

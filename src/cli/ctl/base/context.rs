@@ -36,6 +36,11 @@ impl Context {
         self.client.api_level().has(change)
     }
 
+    /// Returns a command's field `clear`. Below API level 5, a setting that is zero is cleared without it.
+    pub fn cleared(&self, settings: api::ClearedSettings) -> Option<api::ClearedSettings> {
+        (self.has(Change::FieldPresence) && settings != api::ClearedSettings::default()).then_some(settings)
+    }
+
     /// Makes a call, and prints the response as JSON or with `print`. CSV and XLSX are refused before the call.
     pub async fn show<R: ApiRequest + UnaryRequest<Response: Name>>(
         &mut self,

@@ -55,10 +55,10 @@ pub enum Verb {
         #[arg(long = "dynamic", value_name = "RATE", value_parser = band_width, group = "bands")]
         dynamic_band: Option<u32>,
         /// When an order that can rest in the book would trade outside a band, hold an auction of this duration
-        /// instead of cancelling the order's remainder, such as 2m; a bare number is in seconds [default: none]
+        /// instead of cancelling the order's remainder, such as 2m; a bare number is in seconds, and 0 means no auction
+        /// [default: unchanged; 0 below API level 5]
         #[arg(long, value_name = "DURATION", value_parser = notation::seconds::<u32>, requires = "bands")]
-        #[arg(default_value_t = 0, hide_default_value = true)]
-        auction: u32,
+        auction: Option<u32>,
         /// Remove the price bands
         #[arg(long, conflicts_with = "bands")]
         none: bool,
@@ -158,16 +158,27 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::Bands { market, static_band, dynamic_band, auction, none, key } => {
             let market = context.names.market(&market).await?.market;
-            let old = bands_set_by(context, &key).await?.or(market.bands).filter(|_| !none).unwrap_or_default();
+            // From API level 5, the ledger keeps the omitted settings.
+            let old = if none || context.has(Change::FieldPresence) {
+                api::PriceBands::default()
+            } else {
+                bands_set_by(context, &key).await?.or(market.bands).unwrap_or_default()
+            };
             let omitted = if context.has(Change::OmittedBandKept) { old } else { api::PriceBands::default() };
             let bands = api::PriceBands {
                 static_band: static_band.unwrap_or(omitted.static_band),
                 dynamic_band: dynamic_band.unwrap_or(omitted.dynamic_band),
-                auction_seconds: auction,
+                auction_seconds: auction.unwrap_or(0),
             };
-            let set = api::SetPriceBands { market_id: market.market_id, bands: Some(bands) };
+            let clear = context.cleared(api::ClearedSettings {
+                static_band: none || static_band == Some(0),
+                dynamic_band: none || dynamic_band == Some(0),
+                auction_seconds: none || auction == Some(0),
+                ..Default::default()
+            });
+            let set = api::SetPriceBands { market_id: market.market_id, bands: Some(bands), clear };
             context.execute(key, api::command::Body::SetPriceBands(set)).await?;
-            warn_of_reset("--auction", &old.auction_seconds, &auction);
+            warn_of_reset("--auction", &old.auction_seconds, &bands.auction_seconds);
             if bands.static_band > 0 && market.auction_price == 0 {
                 let symbol = market.symbol;
                 warn(&format!(

@@ -6,7 +6,7 @@
 use counterfoil_core::command::{
     AccountDescription, AccountRef, Annotations, BalanceCondition, Body, ClosePeriod, Command, CreateAccount,
     DescribeAccount, IncreaseTransaction, Leg, LegTerms, MarkClosingEntry, PostTransaction, ReverseTransaction,
-    SetAccountAsset, SetAccountState, Transaction, TransferMode, VoidTransaction,
+    SetAccountAsset, SetAccountState, Setting, Transaction, TransferMode, VoidTransaction,
 };
 use counterfoil_core::types::{
     AccountId, AccountName, AccountState, AccountType, Amount, CommandId, Day, Line, Metadata, MetadataEntry, TextKey,
@@ -86,6 +86,10 @@ impl Generator {
             return command;
         }
         let mut annotations = self.annotations(rng, &command.body);
+        let zeros = command.body.zero_settings();
+        if zeros != 0 && fold.level >= Setting::KEPT_SINCE && rng.chance(60) {
+            annotations.kept = zeros & (rng.next() | rng.next()) as u32;
+        }
         if rng.chance(30) {
             // A key of exactly 16 bytes is its own id and is not stored, so these keys are longer.
             let key = format!("generated key № {}", command.id.0);
@@ -112,7 +116,7 @@ impl Generator {
         let reference = Line::cut(rng.pick::<&str>(&["", "INV-1", "INV-2"]));
         let metadata = Metadata::default().updated(&metadata(rng)).expect("few entries");
         let effective_date = rng.chance(30).then(|| self.date(rng));
-        let all = Annotations { key: None, memo, reference, metadata, effective_date, request_hash: None, owner: None };
+        let all = Annotations { key: None, memo, reference, metadata, effective_date, ..Annotations::default() };
         match body {
             _ if rng.chance(40) => Annotations::default(),
             Body::Transaction(new) if new.pending => Annotations { effective_date: None, ..all },

@@ -90,7 +90,7 @@ class DescribeAccount(_message.Message):
     def __init__(self, account_id: _Optional[int] = ..., name: _Optional[str] = ..., type: _Optional[_Union[AccountType, str]] = ..., metadata: _Optional[_Iterable[_Union[MetadataEntry, _Mapping]]] = ...) -> None: ...
 
 class Leg(_message.Message):
-    __slots__ = ("debit_account", "credit_account", "asset_id", "amount", "up_to", "debit_account_id", "credit_account_id")
+    __slots__ = ("debit_account", "credit_account", "asset_id", "amount", "up_to", "debit_account_id", "credit_account_id", "takes_rest", "from_proceeds")
     DEBIT_ACCOUNT_FIELD_NUMBER: _ClassVar[int]
     CREDIT_ACCOUNT_FIELD_NUMBER: _ClassVar[int]
     ASSET_ID_FIELD_NUMBER: _ClassVar[int]
@@ -98,6 +98,8 @@ class Leg(_message.Message):
     UP_TO_FIELD_NUMBER: _ClassVar[int]
     DEBIT_ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     CREDIT_ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
+    TAKES_REST_FIELD_NUMBER: _ClassVar[int]
+    FROM_PROCEEDS_FIELD_NUMBER: _ClassVar[int]
     debit_account: str
     credit_account: str
     asset_id: int
@@ -105,7 +107,9 @@ class Leg(_message.Message):
     up_to: bool
     debit_account_id: int
     credit_account_id: int
-    def __init__(self, debit_account: _Optional[str] = ..., credit_account: _Optional[str] = ..., asset_id: _Optional[int] = ..., amount: _Optional[int] = ..., up_to: bool = ..., debit_account_id: _Optional[int] = ..., credit_account_id: _Optional[int] = ...) -> None: ...
+    takes_rest: bool
+    from_proceeds: bool
+    def __init__(self, debit_account: _Optional[str] = ..., credit_account: _Optional[str] = ..., asset_id: _Optional[int] = ..., amount: _Optional[int] = ..., up_to: bool = ..., debit_account_id: _Optional[int] = ..., credit_account_id: _Optional[int] = ..., takes_rest: bool = ..., from_proceeds: bool = ...) -> None: ...
 
 class BalanceCondition(_message.Message):
     __slots__ = ("account_id", "asset_id", "version", "available_min", "available_max", "posted_min", "posted_max")
@@ -126,7 +130,7 @@ class BalanceCondition(_message.Message):
     def __init__(self, account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., version: _Optional[int] = ..., available_min: _Optional[int] = ..., available_max: _Optional[int] = ..., posted_min: _Optional[int] = ..., posted_max: _Optional[int] = ...) -> None: ...
 
 class Transaction(_message.Message):
-    __slots__ = ("legs", "memo", "reference", "metadata", "effective_date", "pending", "expires_after_seconds", "conditions", "force")
+    __slots__ = ("legs", "memo", "reference", "metadata", "effective_date", "pending", "expires_after_seconds", "conditions", "force", "allow_deficit")
     LEGS_FIELD_NUMBER: _ClassVar[int]
     MEMO_FIELD_NUMBER: _ClassVar[int]
     REFERENCE_FIELD_NUMBER: _ClassVar[int]
@@ -136,6 +140,7 @@ class Transaction(_message.Message):
     EXPIRES_AFTER_SECONDS_FIELD_NUMBER: _ClassVar[int]
     CONDITIONS_FIELD_NUMBER: _ClassVar[int]
     FORCE_FIELD_NUMBER: _ClassVar[int]
+    ALLOW_DEFICIT_FIELD_NUMBER: _ClassVar[int]
     legs: _containers.RepeatedCompositeFieldContainer[Leg]
     memo: str
     reference: str
@@ -145,7 +150,8 @@ class Transaction(_message.Message):
     expires_after_seconds: int
     conditions: _containers.RepeatedCompositeFieldContainer[BalanceCondition]
     force: bool
-    def __init__(self, legs: _Optional[_Iterable[_Union[Leg, _Mapping]]] = ..., memo: _Optional[str] = ..., reference: _Optional[str] = ..., metadata: _Optional[_Iterable[_Union[MetadataEntry, _Mapping]]] = ..., effective_date: _Optional[str] = ..., pending: bool = ..., expires_after_seconds: _Optional[int] = ..., conditions: _Optional[_Iterable[_Union[BalanceCondition, _Mapping]]] = ..., force: bool = ...) -> None: ...
+    allow_deficit: bool
+    def __init__(self, legs: _Optional[_Iterable[_Union[Leg, _Mapping]]] = ..., memo: _Optional[str] = ..., reference: _Optional[str] = ..., metadata: _Optional[_Iterable[_Union[MetadataEntry, _Mapping]]] = ..., effective_date: _Optional[str] = ..., pending: bool = ..., expires_after_seconds: _Optional[int] = ..., conditions: _Optional[_Iterable[_Union[BalanceCondition, _Mapping]]] = ..., force: bool = ..., allow_deficit: bool = ...) -> None: ...
 
 class PostTransaction(_message.Message):
     __slots__ = ("transaction_id", "amounts", "keep_pending", "memo", "reference", "metadata", "effective_date")
@@ -211,6 +217,14 @@ class ClosePeriod(_message.Message):
     reopen: bool
     def __init__(self, through_date: _Optional[str] = ..., reopen: bool = ...) -> None: ...
 
+class MarkClosingEntry(_message.Message):
+    __slots__ = ("entry_id", "ordinary")
+    ENTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    ORDINARY_FIELD_NUMBER: _ClassVar[int]
+    entry_id: bytes
+    ordinary: bool
+    def __init__(self, entry_id: _Optional[bytes] = ..., ordinary: bool = ...) -> None: ...
+
 class SetPrefixRole(_message.Message):
     __slots__ = ("principal", "role", "name_prefix", "granted")
     PRINCIPAL_FIELD_NUMBER: _ClassVar[int]
@@ -236,7 +250,7 @@ class AccountDescribed(_message.Message):
     def __init__(self, account_id: _Optional[int] = ..., name: _Optional[str] = ..., type: _Optional[_Union[AccountType, str]] = ..., metadata: _Optional[_Iterable[_Union[MetadataEntry, _Mapping]]] = ...) -> None: ...
 
 class LegChanged(_message.Message):
-    __slots__ = ("transaction_id", "leg", "change", "debit_account_id", "credit_account_id", "asset_id", "amount", "posted", "held", "expires_at", "forced")
+    __slots__ = ("transaction_id", "leg", "change", "debit_account_id", "credit_account_id", "asset_id", "amount", "posted", "held", "expires_at", "forced", "in_deficit", "from_proceeds")
     TRANSACTION_ID_FIELD_NUMBER: _ClassVar[int]
     LEG_FIELD_NUMBER: _ClassVar[int]
     CHANGE_FIELD_NUMBER: _ClassVar[int]
@@ -248,6 +262,8 @@ class LegChanged(_message.Message):
     HELD_FIELD_NUMBER: _ClassVar[int]
     EXPIRES_AT_FIELD_NUMBER: _ClassVar[int]
     FORCED_FIELD_NUMBER: _ClassVar[int]
+    IN_DEFICIT_FIELD_NUMBER: _ClassVar[int]
+    FROM_PROCEEDS_FIELD_NUMBER: _ClassVar[int]
     transaction_id: bytes
     leg: int
     change: LegChange
@@ -259,7 +275,9 @@ class LegChanged(_message.Message):
     held: int
     expires_at: int
     forced: bool
-    def __init__(self, transaction_id: _Optional[bytes] = ..., leg: _Optional[int] = ..., change: _Optional[_Union[LegChange, str]] = ..., debit_account_id: _Optional[int] = ..., credit_account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., amount: _Optional[int] = ..., posted: _Optional[int] = ..., held: _Optional[int] = ..., expires_at: _Optional[int] = ..., forced: bool = ...) -> None: ...
+    in_deficit: bool
+    from_proceeds: bool
+    def __init__(self, transaction_id: _Optional[bytes] = ..., leg: _Optional[int] = ..., change: _Optional[_Union[LegChange, str]] = ..., debit_account_id: _Optional[int] = ..., credit_account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., amount: _Optional[int] = ..., posted: _Optional[int] = ..., held: _Optional[int] = ..., expires_at: _Optional[int] = ..., forced: bool = ..., in_deficit: bool = ..., from_proceeds: bool = ...) -> None: ...
 
 class LegReversed(_message.Message):
     __slots__ = ("original_id", "leg", "debit_account_id", "credit_account_id", "asset_id", "reversed")
@@ -290,6 +308,16 @@ class Annotations(_message.Message):
     metadata: _containers.RepeatedCompositeFieldContainer[MetadataEntry]
     effective_date: str
     def __init__(self, key: _Optional[str] = ..., memo: _Optional[str] = ..., reference: _Optional[str] = ..., metadata: _Optional[_Iterable[_Union[MetadataEntry, _Mapping]]] = ..., effective_date: _Optional[str] = ...) -> None: ...
+
+class ClosingEntryMarked(_message.Message):
+    __slots__ = ("entry_id", "entry_sequence", "ordinary")
+    ENTRY_ID_FIELD_NUMBER: _ClassVar[int]
+    ENTRY_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    ORDINARY_FIELD_NUMBER: _ClassVar[int]
+    entry_id: bytes
+    entry_sequence: int
+    ordinary: bool
+    def __init__(self, entry_id: _Optional[bytes] = ..., entry_sequence: _Optional[int] = ..., ordinary: bool = ...) -> None: ...
 
 class PeriodClosed(_message.Message):
     __slots__ = ("through_date",)

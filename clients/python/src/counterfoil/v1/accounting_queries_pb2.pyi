@@ -395,7 +395,7 @@ class GetStatementResponse(_message.Message):
     def __init__(self, account: _Optional[_Union[_queries_pb2.Account, _Mapping]] = ..., balances: _Optional[_Iterable[_Union[StatementBalance, _Mapping]]] = ..., lines: _Optional[_Iterable[_Union[StatementLine, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
 
 class GetTrialBalanceRequest(_message.Message):
-    __slots__ = ("through_date", "basis", "grouping", "name_prefix", "depth", "asset_id", "at_sequence", "include_zero", "page", "consistency", "from_date", "income_statement", "include_stock_value")
+    __slots__ = ("through_date", "basis", "grouping", "name_prefix", "depth", "asset_id", "at_sequence", "include_zero", "page", "consistency", "from_date", "income_statement", "include_stock_value", "infer_closing_entries", "include_closing_entries")
     THROUGH_DATE_FIELD_NUMBER: _ClassVar[int]
     BASIS_FIELD_NUMBER: _ClassVar[int]
     GROUPING_FIELD_NUMBER: _ClassVar[int]
@@ -409,6 +409,8 @@ class GetTrialBalanceRequest(_message.Message):
     FROM_DATE_FIELD_NUMBER: _ClassVar[int]
     INCOME_STATEMENT_FIELD_NUMBER: _ClassVar[int]
     INCLUDE_STOCK_VALUE_FIELD_NUMBER: _ClassVar[int]
+    INFER_CLOSING_ENTRIES_FIELD_NUMBER: _ClassVar[int]
+    INCLUDE_CLOSING_ENTRIES_FIELD_NUMBER: _ClassVar[int]
     through_date: str
     basis: DateBasis
     grouping: Grouping
@@ -422,7 +424,9 @@ class GetTrialBalanceRequest(_message.Message):
     from_date: str
     income_statement: bool
     include_stock_value: bool
-    def __init__(self, through_date: _Optional[str] = ..., basis: _Optional[_Union[DateBasis, str]] = ..., grouping: _Optional[_Union[Grouping, str]] = ..., name_prefix: _Optional[str] = ..., depth: _Optional[int] = ..., asset_id: _Optional[int] = ..., at_sequence: _Optional[int] = ..., include_zero: bool = ..., page: _Optional[_Union[_queries_pb2.Page, _Mapping]] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ..., from_date: _Optional[str] = ..., income_statement: bool = ..., include_stock_value: bool = ...) -> None: ...
+    infer_closing_entries: bool
+    include_closing_entries: bool
+    def __init__(self, through_date: _Optional[str] = ..., basis: _Optional[_Union[DateBasis, str]] = ..., grouping: _Optional[_Union[Grouping, str]] = ..., name_prefix: _Optional[str] = ..., depth: _Optional[int] = ..., asset_id: _Optional[int] = ..., at_sequence: _Optional[int] = ..., include_zero: bool = ..., page: _Optional[_Union[_queries_pb2.Page, _Mapping]] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ..., from_date: _Optional[str] = ..., income_statement: bool = ..., include_stock_value: bool = ..., infer_closing_entries: bool = ..., include_closing_entries: bool = ...) -> None: ...
 
 class TrialBalanceRow(_message.Message):
     __slots__ = ("account_id", "name", "type", "asset_id", "debit", "credit")
@@ -451,15 +455,17 @@ class TrialBalanceTotal(_message.Message):
     def __init__(self, asset_id: _Optional[int] = ..., debit: _Optional[int] = ..., credit: _Optional[int] = ...) -> None: ...
 
 class GetTrialBalanceResponse(_message.Message):
-    __slots__ = ("rows", "totals", "closed_through_date", "next_page_token", "position")
+    __slots__ = ("rows", "totals", "closed_through_date", "next_page_token", "position", "inferred_closing_entries")
     ROWS_FIELD_NUMBER: _ClassVar[int]
     TOTALS_FIELD_NUMBER: _ClassVar[int]
     CLOSED_THROUGH_DATE_FIELD_NUMBER: _ClassVar[int]
     NEXT_PAGE_TOKEN_FIELD_NUMBER: _ClassVar[int]
     POSITION_FIELD_NUMBER: _ClassVar[int]
+    INFERRED_CLOSING_ENTRIES_FIELD_NUMBER: _ClassVar[int]
     rows: _containers.RepeatedCompositeFieldContainer[TrialBalanceRow]
     totals: _containers.RepeatedCompositeFieldContainer[TrialBalanceTotal]
     closed_through_date: str
     next_page_token: str
     position: _types_pb2.Position
-    def __init__(self, rows: _Optional[_Iterable[_Union[TrialBalanceRow, _Mapping]]] = ..., totals: _Optional[_Iterable[_Union[TrialBalanceTotal, _Mapping]]] = ..., closed_through_date: _Optional[str] = ..., next_page_token: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
+    inferred_closing_entries: _containers.RepeatedScalarFieldContainer[int]
+    def __init__(self, rows: _Optional[_Iterable[_Union[TrialBalanceRow, _Mapping]]] = ..., totals: _Optional[_Iterable[_Union[TrialBalanceTotal, _Mapping]]] = ..., closed_through_date: _Optional[str] = ..., next_page_token: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ..., inferred_closing_entries: _Optional[_Iterable[int]] = ...) -> None: ...

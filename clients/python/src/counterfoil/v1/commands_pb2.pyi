@@ -78,7 +78,7 @@ class SessionError(_message.Message):
     def __init__(self, status: _Optional[int] = ..., reason: _Optional[str] = ..., message: _Optional[str] = ..., field: _Optional[str] = ..., leader: _Optional[str] = ...) -> None: ...
 
 class Command(_message.Message):
-    __slots__ = ("id", "linked", "create_asset", "create_account", "set_account_state", "set_account_asset", "create_market", "set_market_phase", "set_market_schedule", "set_price_bands", "set_trading_limits", "transfer", "post_pending", "void_pending", "reverse_transfer", "new_order", "replace_order", "cancel_order", "mass_cancel", "buy_purchase", "cancel_all_after", "define_plant", "set_calendar", "define_item", "define_bom", "describe_item", "set_stock_policy", "set_work_centre", "receive_stock", "issue_stock", "adjust_stock", "count_stock", "scrap_stock", "move_stock", "set_lot", "disassemble", "create_work_order", "release_work_order", "set_work_order", "issue_materials", "return_materials", "report_operation", "complete_work_order", "replan_work_order", "undo_completion", "change_materials", "create_plan", "set_plan_lines", "firm_plan", "close_plan", "receive_purchase", "close_purchase", "link_purchase", "place_purchase_order", "confirm_purchase", "return_purchase", "set_role", "suspend_principal", "add_token", "remove_token", "set_access", "add_audit_entry", "place_customer_order", "open_account", "describe_account", "transaction", "post_transaction", "void_transaction", "increase_transaction", "reverse_transaction", "close_period", "set_prefix_role", "amend_market", "delist_market", "set_fee_tier", "assign_fee_tier", "suspend_market", "set_reference_price", "set_auction_rules", "set_trading_hours", "amend_order", "cancel_session_after", "report_trade", "confirm_trade", "withdraw_trade", "cancel_trade", "correct_trade", "receive_goods", "salvage", "update_item", "place_priced_order", "release_issued_lot", "revalue_stock", "carry_over_value", "set_key_window", "edit_trading_calendar", "cancel_market_orders", "assign_self_trade_group", "update_gateway_session", "mass_quote", "set_quote_protection", "set_rate_limits")
+    __slots__ = ("id", "linked", "create_asset", "create_account", "set_account_state", "set_account_asset", "create_market", "set_market_phase", "set_market_schedule", "set_price_bands", "set_trading_limits", "transfer", "post_pending", "void_pending", "reverse_transfer", "new_order", "replace_order", "cancel_order", "mass_cancel", "buy_purchase", "cancel_all_after", "define_plant", "set_calendar", "define_item", "define_bom", "describe_item", "set_stock_policy", "set_work_centre", "receive_stock", "issue_stock", "adjust_stock", "count_stock", "scrap_stock", "move_stock", "set_lot", "disassemble", "create_work_order", "release_work_order", "set_work_order", "issue_materials", "return_materials", "report_operation", "complete_work_order", "replan_work_order", "undo_completion", "change_materials", "create_plan", "set_plan_lines", "firm_plan", "close_plan", "receive_purchase", "close_purchase", "link_purchase", "place_purchase_order", "confirm_purchase", "return_purchase", "set_role", "suspend_principal", "add_token", "remove_token", "set_access", "add_audit_entry", "place_customer_order", "open_account", "describe_account", "transaction", "post_transaction", "void_transaction", "increase_transaction", "reverse_transaction", "close_period", "set_prefix_role", "amend_market", "delist_market", "set_fee_tier", "assign_fee_tier", "suspend_market", "set_reference_price", "set_auction_rules", "set_trading_hours", "amend_order", "cancel_session_after", "report_trade", "confirm_trade", "withdraw_trade", "cancel_trade", "correct_trade", "receive_goods", "salvage", "update_item", "place_priced_order", "release_issued_lot", "revalue_stock", "carry_over_value", "set_key_window", "edit_trading_calendar", "cancel_market_orders", "assign_self_trade_group", "update_gateway_session", "mass_quote", "set_quote_protection", "set_rate_limits", "mark_closing_entry")
     ID_FIELD_NUMBER: _ClassVar[int]
     LINKED_FIELD_NUMBER: _ClassVar[int]
     CREATE_ASSET_FIELD_NUMBER: _ClassVar[int]
@@ -181,6 +181,7 @@ class Command(_message.Message):
     MASS_QUOTE_FIELD_NUMBER: _ClassVar[int]
     SET_QUOTE_PROTECTION_FIELD_NUMBER: _ClassVar[int]
     SET_RATE_LIMITS_FIELD_NUMBER: _ClassVar[int]
+    MARK_CLOSING_ENTRY_FIELD_NUMBER: _ClassVar[int]
     id: bytes
     linked: bool
     create_asset: CreateAsset
@@ -283,7 +284,8 @@ class Command(_message.Message):
     mass_quote: _quotes_pb2.MassQuote
     set_quote_protection: _quotes_pb2.SetQuoteProtection
     set_rate_limits: _access_pb2.SetRateLimits
-    def __init__(self, id: _Optional[bytes] = ..., linked: bool = ..., create_asset: _Optional[_Union[CreateAsset, _Mapping]] = ..., create_account: _Optional[_Union[CreateAccount, _Mapping]] = ..., set_account_state: _Optional[_Union[SetAccountState, _Mapping]] = ..., set_account_asset: _Optional[_Union[SetAccountAsset, _Mapping]] = ..., create_market: _Optional[_Union[CreateMarket, _Mapping]] = ..., set_market_phase: _Optional[_Union[SetMarketPhase, _Mapping]] = ..., set_market_schedule: _Optional[_Union[SetMarketSchedule, _Mapping]] = ..., set_price_bands: _Optional[_Union[SetPriceBands, _Mapping]] = ..., set_trading_limits: _Optional[_Union[SetTradingLimits, _Mapping]] = ..., transfer: _Optional[_Union[Transfer, _Mapping]] = ..., post_pending: _Optional[_Union[PostPending, _Mapping]] = ..., void_pending: _Optional[_Union[VoidPending, _Mapping]] = ..., reverse_transfer: _Optional[_Union[ReverseTransfer, _Mapping]] = ..., new_order: _Optional[_Union[NewOrder, _Mapping]] = ..., replace_order: _Optional[_Union[ReplaceOrder, _Mapping]] = ..., cancel_order: _Optional[_Union[CancelOrder, _Mapping]] = ..., mass_cancel: _Optional[_Union[MassCancel, _Mapping]] = ..., buy_purchase: _Optional[_Union[BuyPurchase, _Mapping]] = ..., cancel_all_after: _Optional[_Union[CancelAllAfter, _Mapping]] = ..., define_plant: _Optional[_Union[_production_pb2.DefinePlant, _Mapping]] = ..., set_calendar: _Optional[_Union[_production_pb2.SetCalendar, _Mapping]] = ..., define_item: _Optional[_Union[_production_pb2.DefineItem, _Mapping]] = ..., define_bom: _Optional[_Union[_production_pb2.DefineBom, _Mapping]] = ..., describe_item: _Optional[_Union[_master_data_pb2.DescribeItem, _Mapping]] = ..., set_stock_policy: _Optional[_Union[_master_data_pb2.SetStockPolicy, _Mapping]] = ..., set_work_centre: _Optional[_Union[_master_data_pb2.SetWorkCentre, _Mapping]] = ..., receive_stock: _Optional[_Union[_production_pb2.ReceiveStock, _Mapping]] = ..., issue_stock: _Optional[_Union[_production_pb2.IssueStock, _Mapping]] = ..., adjust_stock: _Optional[_Union[_production_pb2.AdjustStock, _Mapping]] = ..., count_stock: _Optional[_Union[_production_pb2.CountStock, _Mapping]] = ..., scrap_stock: _Optional[_Union[_production_pb2.ScrapStock, _Mapping]] = ..., move_stock: _Optional[_Union[_production_pb2.MoveStock, _Mapping]] = ..., set_lot: _Optional[_Union[_lots_pb2.SetLot, _Mapping]] = ..., disassemble: _Optional[_Union[_supply_pb2.Disassemble, _Mapping]] = ..., create_work_order: _Optional[_Union[_production_pb2.CreateWorkOrder, _Mapping]] = ..., release_work_order: _Optional[_Union[_production_pb2.ReleaseWorkOrder, _Mapping]] = ..., set_work_order: _Optional[_Union[_production_pb2.SetWorkOrder, _Mapping]] = ..., issue_materials: _Optional[_Union[_production_pb2.IssueMaterials, _Mapping]] = ..., return_materials: _Optional[_Union[_production_pb2.ReturnMaterials, _Mapping]] = ..., report_operation: _Optional[_Union[_production_pb2.ReportOperation, _Mapping]] = ..., complete_work_order: _Optional[_Union[_production_pb2.CompleteWorkOrder, _Mapping]] = ..., replan_work_order: _Optional[_Union[_supply_pb2.ReplanWorkOrder, _Mapping]] = ..., undo_completion: _Optional[_Union[_supply_pb2.UndoCompletion, _Mapping]] = ..., change_materials: _Optional[_Union[_supply_pb2.ChangeMaterials, _Mapping]] = ..., create_plan: _Optional[_Union[_planning_pb2.CreatePlan, _Mapping]] = ..., set_plan_lines: _Optional[_Union[_planning_pb2.SetPlanLines, _Mapping]] = ..., firm_plan: _Optional[_Union[_planning_pb2.FirmPlan, _Mapping]] = ..., close_plan: _Optional[_Union[_planning_pb2.ClosePlan, _Mapping]] = ..., receive_purchase: _Optional[_Union[_planning_pb2.ReceivePurchase, _Mapping]] = ..., close_purchase: _Optional[_Union[_planning_pb2.ClosePurchase, _Mapping]] = ..., link_purchase: _Optional[_Union[_planning_pb2.LinkPurchase, _Mapping]] = ..., place_purchase_order: _Optional[_Union[_supply_pb2.PlacePurchaseOrder, _Mapping]] = ..., confirm_purchase: _Optional[_Union[_supply_pb2.ConfirmPurchase, _Mapping]] = ..., return_purchase: _Optional[_Union[_supply_pb2.ReturnPurchase, _Mapping]] = ..., set_role: _Optional[_Union[_access_pb2.SetRole, _Mapping]] = ..., suspend_principal: _Optional[_Union[_access_pb2.SuspendPrincipal, _Mapping]] = ..., add_token: _Optional[_Union[_access_pb2.AddToken, _Mapping]] = ..., remove_token: _Optional[_Union[_access_pb2.RemoveToken, _Mapping]] = ..., set_access: _Optional[_Union[_access_pb2.SetAccess, _Mapping]] = ..., add_audit_entry: _Optional[_Union[_access_pb2.AddAuditEntry, _Mapping]] = ..., place_customer_order: _Optional[_Union[_planning_pb2.PlaceCustomerOrder, _Mapping]] = ..., open_account: _Optional[_Union[_accounting_pb2.OpenAccount, _Mapping]] = ..., describe_account: _Optional[_Union[_accounting_pb2.DescribeAccount, _Mapping]] = ..., transaction: _Optional[_Union[_accounting_pb2.Transaction, _Mapping]] = ..., post_transaction: _Optional[_Union[_accounting_pb2.PostTransaction, _Mapping]] = ..., void_transaction: _Optional[_Union[_accounting_pb2.VoidTransaction, _Mapping]] = ..., increase_transaction: _Optional[_Union[_accounting_pb2.IncreaseTransaction, _Mapping]] = ..., reverse_transaction: _Optional[_Union[_accounting_pb2.ReverseTransaction, _Mapping]] = ..., close_period: _Optional[_Union[_accounting_pb2.ClosePeriod, _Mapping]] = ..., set_prefix_role: _Optional[_Union[_accounting_pb2.SetPrefixRole, _Mapping]] = ..., amend_market: _Optional[_Union[_venue_pb2.AmendMarket, _Mapping]] = ..., delist_market: _Optional[_Union[_venue_pb2.DelistMarket, _Mapping]] = ..., set_fee_tier: _Optional[_Union[_venue_pb2.SetFeeTier, _Mapping]] = ..., assign_fee_tier: _Optional[_Union[_venue_pb2.AssignFeeTier, _Mapping]] = ..., suspend_market: _Optional[_Union[_venue_pb2.SuspendMarket, _Mapping]] = ..., set_reference_price: _Optional[_Union[_venue_pb2.SetReferencePrice, _Mapping]] = ..., set_auction_rules: _Optional[_Union[_venue_pb2.SetAuctionRules, _Mapping]] = ..., set_trading_hours: _Optional[_Union[SetTradingHours, _Mapping]] = ..., amend_order: _Optional[_Union[AmendOrder, _Mapping]] = ..., cancel_session_after: _Optional[_Union[_venue_pb2.CancelSessionAfter, _Mapping]] = ..., report_trade: _Optional[_Union[_venue_pb2.ReportTrade, _Mapping]] = ..., confirm_trade: _Optional[_Union[_venue_pb2.ConfirmTrade, _Mapping]] = ..., withdraw_trade: _Optional[_Union[_venue_pb2.WithdrawTrade, _Mapping]] = ..., cancel_trade: _Optional[_Union[_venue_pb2.CancelTrade, _Mapping]] = ..., correct_trade: _Optional[_Union[_venue_pb2.CorrectTrade, _Mapping]] = ..., receive_goods: _Optional[_Union[_inventory_pb2.ReceiveGoods, _Mapping]] = ..., salvage: _Optional[_Union[_inventory_pb2.Salvage, _Mapping]] = ..., update_item: _Optional[_Union[_inventory_pb2.UpdateItem, _Mapping]] = ..., place_priced_order: _Optional[_Union[_inventory_pb2.PlacePricedOrder, _Mapping]] = ..., release_issued_lot: _Optional[_Union[_inventory_pb2.ReleaseIssuedLot, _Mapping]] = ..., revalue_stock: _Optional[_Union[_inventory_pb2.RevalueStock, _Mapping]] = ..., carry_over_value: _Optional[_Union[_inventory_pb2.CarryOverValue, _Mapping]] = ..., set_key_window: _Optional[_Union[SetKeyWindow, _Mapping]] = ..., edit_trading_calendar: _Optional[_Union[_venue_pb2.EditTradingCalendar, _Mapping]] = ..., cancel_market_orders: _Optional[_Union[CancelMarketOrders, _Mapping]] = ..., assign_self_trade_group: _Optional[_Union[_venue_pb2.AssignSelfTradeGroup, _Mapping]] = ..., update_gateway_session: _Optional[_Union[_gateway_pb2.UpdateGatewaySession, _Mapping]] = ..., mass_quote: _Optional[_Union[_quotes_pb2.MassQuote, _Mapping]] = ..., set_quote_protection: _Optional[_Union[_quotes_pb2.SetQuoteProtection, _Mapping]] = ..., set_rate_limits: _Optional[_Union[_access_pb2.SetRateLimits, _Mapping]] = ...) -> None: ...
+    mark_closing_entry: _accounting_pb2.MarkClosingEntry
+    def __init__(self, id: _Optional[bytes] = ..., linked: bool = ..., create_asset: _Optional[_Union[CreateAsset, _Mapping]] = ..., create_account: _Optional[_Union[CreateAccount, _Mapping]] = ..., set_account_state: _Optional[_Union[SetAccountState, _Mapping]] = ..., set_account_asset: _Optional[_Union[SetAccountAsset, _Mapping]] = ..., create_market: _Optional[_Union[CreateMarket, _Mapping]] = ..., set_market_phase: _Optional[_Union[SetMarketPhase, _Mapping]] = ..., set_market_schedule: _Optional[_Union[SetMarketSchedule, _Mapping]] = ..., set_price_bands: _Optional[_Union[SetPriceBands, _Mapping]] = ..., set_trading_limits: _Optional[_Union[SetTradingLimits, _Mapping]] = ..., transfer: _Optional[_Union[Transfer, _Mapping]] = ..., post_pending: _Optional[_Union[PostPending, _Mapping]] = ..., void_pending: _Optional[_Union[VoidPending, _Mapping]] = ..., reverse_transfer: _Optional[_Union[ReverseTransfer, _Mapping]] = ..., new_order: _Optional[_Union[NewOrder, _Mapping]] = ..., replace_order: _Optional[_Union[ReplaceOrder, _Mapping]] = ..., cancel_order: _Optional[_Union[CancelOrder, _Mapping]] = ..., mass_cancel: _Optional[_Union[MassCancel, _Mapping]] = ..., buy_purchase: _Optional[_Union[BuyPurchase, _Mapping]] = ..., cancel_all_after: _Optional[_Union[CancelAllAfter, _Mapping]] = ..., define_plant: _Optional[_Union[_production_pb2.DefinePlant, _Mapping]] = ..., set_calendar: _Optional[_Union[_production_pb2.SetCalendar, _Mapping]] = ..., define_item: _Optional[_Union[_production_pb2.DefineItem, _Mapping]] = ..., define_bom: _Optional[_Union[_production_pb2.DefineBom, _Mapping]] = ..., describe_item: _Optional[_Union[_master_data_pb2.DescribeItem, _Mapping]] = ..., set_stock_policy: _Optional[_Union[_master_data_pb2.SetStockPolicy, _Mapping]] = ..., set_work_centre: _Optional[_Union[_master_data_pb2.SetWorkCentre, _Mapping]] = ..., receive_stock: _Optional[_Union[_production_pb2.ReceiveStock, _Mapping]] = ..., issue_stock: _Optional[_Union[_production_pb2.IssueStock, _Mapping]] = ..., adjust_stock: _Optional[_Union[_production_pb2.AdjustStock, _Mapping]] = ..., count_stock: _Optional[_Union[_production_pb2.CountStock, _Mapping]] = ..., scrap_stock: _Optional[_Union[_production_pb2.ScrapStock, _Mapping]] = ..., move_stock: _Optional[_Union[_production_pb2.MoveStock, _Mapping]] = ..., set_lot: _Optional[_Union[_lots_pb2.SetLot, _Mapping]] = ..., disassemble: _Optional[_Union[_supply_pb2.Disassemble, _Mapping]] = ..., create_work_order: _Optional[_Union[_production_pb2.CreateWorkOrder, _Mapping]] = ..., release_work_order: _Optional[_Union[_production_pb2.ReleaseWorkOrder, _Mapping]] = ..., set_work_order: _Optional[_Union[_production_pb2.SetWorkOrder, _Mapping]] = ..., issue_materials: _Optional[_Union[_production_pb2.IssueMaterials, _Mapping]] = ..., return_materials: _Optional[_Union[_production_pb2.ReturnMaterials, _Mapping]] = ..., report_operation: _Optional[_Union[_production_pb2.ReportOperation, _Mapping]] = ..., complete_work_order: _Optional[_Union[_production_pb2.CompleteWorkOrder, _Mapping]] = ..., replan_work_order: _Optional[_Union[_supply_pb2.ReplanWorkOrder, _Mapping]] = ..., undo_completion: _Optional[_Union[_supply_pb2.UndoCompletion, _Mapping]] = ..., change_materials: _Optional[_Union[_supply_pb2.ChangeMaterials, _Mapping]] = ..., create_plan: _Optional[_Union[_planning_pb2.CreatePlan, _Mapping]] = ..., set_plan_lines: _Optional[_Union[_planning_pb2.SetPlanLines, _Mapping]] = ..., firm_plan: _Optional[_Union[_planning_pb2.FirmPlan, _Mapping]] = ..., close_plan: _Optional[_Union[_planning_pb2.ClosePlan, _Mapping]] = ..., receive_purchase: _Optional[_Union[_planning_pb2.ReceivePurchase, _Mapping]] = ..., close_purchase: _Optional[_Union[_planning_pb2.ClosePurchase, _Mapping]] = ..., link_purchase: _Optional[_Union[_planning_pb2.LinkPurchase, _Mapping]] = ..., place_purchase_order: _Optional[_Union[_supply_pb2.PlacePurchaseOrder, _Mapping]] = ..., confirm_purchase: _Optional[_Union[_supply_pb2.ConfirmPurchase, _Mapping]] = ..., return_purchase: _Optional[_Union[_supply_pb2.ReturnPurchase, _Mapping]] = ..., set_role: _Optional[_Union[_access_pb2.SetRole, _Mapping]] = ..., suspend_principal: _Optional[_Union[_access_pb2.SuspendPrincipal, _Mapping]] = ..., add_token: _Optional[_Union[_access_pb2.AddToken, _Mapping]] = ..., remove_token: _Optional[_Union[_access_pb2.RemoveToken, _Mapping]] = ..., set_access: _Optional[_Union[_access_pb2.SetAccess, _Mapping]] = ..., add_audit_entry: _Optional[_Union[_access_pb2.AddAuditEntry, _Mapping]] = ..., place_customer_order: _Optional[_Union[_planning_pb2.PlaceCustomerOrder, _Mapping]] = ..., open_account: _Optional[_Union[_accounting_pb2.OpenAccount, _Mapping]] = ..., describe_account: _Optional[_Union[_accounting_pb2.DescribeAccount, _Mapping]] = ..., transaction: _Optional[_Union[_accounting_pb2.Transaction, _Mapping]] = ..., post_transaction: _Optional[_Union[_accounting_pb2.PostTransaction, _Mapping]] = ..., void_transaction: _Optional[_Union[_accounting_pb2.VoidTransaction, _Mapping]] = ..., increase_transaction: _Optional[_Union[_accounting_pb2.IncreaseTransaction, _Mapping]] = ..., reverse_transaction: _Optional[_Union[_accounting_pb2.ReverseTransaction, _Mapping]] = ..., close_period: _Optional[_Union[_accounting_pb2.ClosePeriod, _Mapping]] = ..., set_prefix_role: _Optional[_Union[_accounting_pb2.SetPrefixRole, _Mapping]] = ..., amend_market: _Optional[_Union[_venue_pb2.AmendMarket, _Mapping]] = ..., delist_market: _Optional[_Union[_venue_pb2.DelistMarket, _Mapping]] = ..., set_fee_tier: _Optional[_Union[_venue_pb2.SetFeeTier, _Mapping]] = ..., assign_fee_tier: _Optional[_Union[_venue_pb2.AssignFeeTier, _Mapping]] = ..., suspend_market: _Optional[_Union[_venue_pb2.SuspendMarket, _Mapping]] = ..., set_reference_price: _Optional[_Union[_venue_pb2.SetReferencePrice, _Mapping]] = ..., set_auction_rules: _Optional[_Union[_venue_pb2.SetAuctionRules, _Mapping]] = ..., set_trading_hours: _Optional[_Union[SetTradingHours, _Mapping]] = ..., amend_order: _Optional[_Union[AmendOrder, _Mapping]] = ..., cancel_session_after: _Optional[_Union[_venue_pb2.CancelSessionAfter, _Mapping]] = ..., report_trade: _Optional[_Union[_venue_pb2.ReportTrade, _Mapping]] = ..., confirm_trade: _Optional[_Union[_venue_pb2.ConfirmTrade, _Mapping]] = ..., withdraw_trade: _Optional[_Union[_venue_pb2.WithdrawTrade, _Mapping]] = ..., cancel_trade: _Optional[_Union[_venue_pb2.CancelTrade, _Mapping]] = ..., correct_trade: _Optional[_Union[_venue_pb2.CorrectTrade, _Mapping]] = ..., receive_goods: _Optional[_Union[_inventory_pb2.ReceiveGoods, _Mapping]] = ..., salvage: _Optional[_Union[_inventory_pb2.Salvage, _Mapping]] = ..., update_item: _Optional[_Union[_inventory_pb2.UpdateItem, _Mapping]] = ..., place_priced_order: _Optional[_Union[_inventory_pb2.PlacePricedOrder, _Mapping]] = ..., release_issued_lot: _Optional[_Union[_inventory_pb2.ReleaseIssuedLot, _Mapping]] = ..., revalue_stock: _Optional[_Union[_inventory_pb2.RevalueStock, _Mapping]] = ..., carry_over_value: _Optional[_Union[_inventory_pb2.CarryOverValue, _Mapping]] = ..., set_key_window: _Optional[_Union[SetKeyWindow, _Mapping]] = ..., edit_trading_calendar: _Optional[_Union[_venue_pb2.EditTradingCalendar, _Mapping]] = ..., cancel_market_orders: _Optional[_Union[CancelMarketOrders, _Mapping]] = ..., assign_self_trade_group: _Optional[_Union[_venue_pb2.AssignSelfTradeGroup, _Mapping]] = ..., update_gateway_session: _Optional[_Union[_gateway_pb2.UpdateGatewaySession, _Mapping]] = ..., mass_quote: _Optional[_Union[_quotes_pb2.MassQuote, _Mapping]] = ..., set_quote_protection: _Optional[_Union[_quotes_pb2.SetQuoteProtection, _Mapping]] = ..., set_rate_limits: _Optional[_Union[_access_pb2.SetRateLimits, _Mapping]] = ..., mark_closing_entry: _Optional[_Union[_accounting_pb2.MarkClosingEntry, _Mapping]] = ...) -> None: ...
 
 class SetKeyWindow(_message.Message):
     __slots__ = ("seconds",)
@@ -316,15 +318,37 @@ class CreateAccount(_message.Message):
     def __init__(self, account_id: _Optional[int] = ..., issuer: bool = ..., restricted: bool = ..., user_data: _Optional[bytes] = ...) -> None: ...
 
 class SetAccountState(_message.Message):
-    __slots__ = ("account_id", "state")
+    __slots__ = ("account_id", "state", "lift")
     ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     STATE_FIELD_NUMBER: _ClassVar[int]
+    LIFT_FIELD_NUMBER: _ClassVar[int]
     account_id: int
     state: _types_pb2.AccountState
-    def __init__(self, account_id: _Optional[int] = ..., state: _Optional[_Union[_types_pb2.AccountState, str]] = ...) -> None: ...
+    lift: bool
+    def __init__(self, account_id: _Optional[int] = ..., state: _Optional[_Union[_types_pb2.AccountState, str]] = ..., lift: bool = ...) -> None: ...
+
+class ClearedSettings(_message.Message):
+    __slots__ = ("allowed", "credit_limit", "order_max", "open_max", "position_max", "static_band", "dynamic_band", "auction_seconds")
+    ALLOWED_FIELD_NUMBER: _ClassVar[int]
+    CREDIT_LIMIT_FIELD_NUMBER: _ClassVar[int]
+    ORDER_MAX_FIELD_NUMBER: _ClassVar[int]
+    OPEN_MAX_FIELD_NUMBER: _ClassVar[int]
+    POSITION_MAX_FIELD_NUMBER: _ClassVar[int]
+    STATIC_BAND_FIELD_NUMBER: _ClassVar[int]
+    DYNAMIC_BAND_FIELD_NUMBER: _ClassVar[int]
+    AUCTION_SECONDS_FIELD_NUMBER: _ClassVar[int]
+    allowed: bool
+    credit_limit: bool
+    order_max: bool
+    open_max: bool
+    position_max: bool
+    static_band: bool
+    dynamic_band: bool
+    auction_seconds: bool
+    def __init__(self, allowed: bool = ..., credit_limit: bool = ..., order_max: bool = ..., open_max: bool = ..., position_max: bool = ..., static_band: bool = ..., dynamic_band: bool = ..., auction_seconds: bool = ...) -> None: ...
 
 class SetAccountAsset(_message.Message):
-    __slots__ = ("account_id", "asset_id", "allowed", "credit_limit", "may_issue", "balance_max", "reset_omitted")
+    __slots__ = ("account_id", "asset_id", "allowed", "credit_limit", "may_issue", "balance_max", "reset_omitted", "clear")
     ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     ALLOWED_FIELD_NUMBER: _ClassVar[int]
@@ -332,6 +356,7 @@ class SetAccountAsset(_message.Message):
     MAY_ISSUE_FIELD_NUMBER: _ClassVar[int]
     BALANCE_MAX_FIELD_NUMBER: _ClassVar[int]
     RESET_OMITTED_FIELD_NUMBER: _ClassVar[int]
+    CLEAR_FIELD_NUMBER: _ClassVar[int]
     account_id: int
     asset_id: int
     allowed: bool
@@ -339,7 +364,8 @@ class SetAccountAsset(_message.Message):
     may_issue: bool
     balance_max: int
     reset_omitted: bool
-    def __init__(self, account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., allowed: bool = ..., credit_limit: _Optional[int] = ..., may_issue: bool = ..., balance_max: _Optional[int] = ..., reset_omitted: bool = ...) -> None: ...
+    clear: ClearedSettings
+    def __init__(self, account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., allowed: bool = ..., credit_limit: _Optional[int] = ..., may_issue: bool = ..., balance_max: _Optional[int] = ..., reset_omitted: bool = ..., clear: _Optional[_Union[ClearedSettings, _Mapping]] = ...) -> None: ...
 
 class CreateMarket(_message.Message):
     __slots__ = ("market_id", "symbol", "base_asset_id", "quote_asset_id", "tick", "lot", "maker_fee", "taker_fee", "fee_account_id", "quantity_max", "notional_max", "phase", "price_decimals")
@@ -412,12 +438,14 @@ class PhaseChange(_message.Message):
     def __init__(self, time: _Optional[int] = ..., phase: _Optional[_Union[_types_pb2.Phase, str]] = ...) -> None: ...
 
 class SetPriceBands(_message.Message):
-    __slots__ = ("market_id", "bands")
+    __slots__ = ("market_id", "bands", "clear")
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     BANDS_FIELD_NUMBER: _ClassVar[int]
+    CLEAR_FIELD_NUMBER: _ClassVar[int]
     market_id: int
     bands: PriceBands
-    def __init__(self, market_id: _Optional[int] = ..., bands: _Optional[_Union[PriceBands, _Mapping]] = ...) -> None: ...
+    clear: ClearedSettings
+    def __init__(self, market_id: _Optional[int] = ..., bands: _Optional[_Union[PriceBands, _Mapping]] = ..., clear: _Optional[_Union[ClearedSettings, _Mapping]] = ...) -> None: ...
 
 class PriceBands(_message.Message):
     __slots__ = ("static_band", "dynamic_band", "auction_seconds")
@@ -430,14 +458,16 @@ class PriceBands(_message.Message):
     def __init__(self, static_band: _Optional[int] = ..., dynamic_band: _Optional[int] = ..., auction_seconds: _Optional[int] = ...) -> None: ...
 
 class SetTradingLimits(_message.Message):
-    __slots__ = ("account_id", "asset_id", "limits")
+    __slots__ = ("account_id", "asset_id", "limits", "clear")
     ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     LIMITS_FIELD_NUMBER: _ClassVar[int]
+    CLEAR_FIELD_NUMBER: _ClassVar[int]
     account_id: int
     asset_id: int
     limits: TradingLimits
-    def __init__(self, account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., limits: _Optional[_Union[TradingLimits, _Mapping]] = ...) -> None: ...
+    clear: ClearedSettings
+    def __init__(self, account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., limits: _Optional[_Union[TradingLimits, _Mapping]] = ..., clear: _Optional[_Union[ClearedSettings, _Mapping]] = ...) -> None: ...
 
 class TradingLimits(_message.Message):
     __slots__ = ("order_max", "open_max", "position_max")
@@ -472,12 +502,14 @@ class Transfer(_message.Message):
     def __init__(self, debit_account_id: _Optional[int] = ..., credit_account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., amount: _Optional[int] = ..., pending: bool = ..., expires_at: _Optional[int] = ..., user_data: _Optional[bytes] = ..., code: _Optional[int] = ..., expires_after_seconds: _Optional[int] = ...) -> None: ...
 
 class PostPending(_message.Message):
-    __slots__ = ("transfer_id", "amount")
+    __slots__ = ("transfer_id", "amount", "full_amount")
     TRANSFER_ID_FIELD_NUMBER: _ClassVar[int]
     AMOUNT_FIELD_NUMBER: _ClassVar[int]
+    FULL_AMOUNT_FIELD_NUMBER: _ClassVar[int]
     transfer_id: bytes
     amount: int
-    def __init__(self, transfer_id: _Optional[bytes] = ..., amount: _Optional[int] = ...) -> None: ...
+    full_amount: bool
+    def __init__(self, transfer_id: _Optional[bytes] = ..., amount: _Optional[int] = ..., full_amount: bool = ...) -> None: ...
 
 class VoidPending(_message.Message):
     __slots__ = ("transfer_id",)

@@ -199,16 +199,36 @@ class RepriceOrderResponse(_message.Message):
     def __init__(self, result: _Optional[_Union[_commands_pb2.CommandResult, _Mapping]] = ...) -> None: ...
 
 class RefundTransferRequest(_message.Message):
-    __slots__ = ("id", "transfer_id", "amount")
+    __slots__ = ("id", "transfer_id", "amount", "full_amount")
     ID_FIELD_NUMBER: _ClassVar[int]
     TRANSFER_ID_FIELD_NUMBER: _ClassVar[int]
     AMOUNT_FIELD_NUMBER: _ClassVar[int]
+    FULL_AMOUNT_FIELD_NUMBER: _ClassVar[int]
     id: bytes
     transfer_id: bytes
     amount: int
-    def __init__(self, id: _Optional[bytes] = ..., transfer_id: _Optional[bytes] = ..., amount: _Optional[int] = ...) -> None: ...
+    full_amount: bool
+    def __init__(self, id: _Optional[bytes] = ..., transfer_id: _Optional[bytes] = ..., amount: _Optional[int] = ..., full_amount: bool = ...) -> None: ...
 
 class RefundTransferResponse(_message.Message):
+    __slots__ = ("result",)
+    RESULT_FIELD_NUMBER: _ClassVar[int]
+    result: _commands_pb2.CommandResult
+    def __init__(self, result: _Optional[_Union[_commands_pb2.CommandResult, _Mapping]] = ...) -> None: ...
+
+class CloseIncomeRequest(_message.Message):
+    __slots__ = ("id", "name_prefix", "through_date", "equity_account_id")
+    ID_FIELD_NUMBER: _ClassVar[int]
+    NAME_PREFIX_FIELD_NUMBER: _ClassVar[int]
+    THROUGH_DATE_FIELD_NUMBER: _ClassVar[int]
+    EQUITY_ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
+    id: bytes
+    name_prefix: str
+    through_date: str
+    equity_account_id: int
+    def __init__(self, id: _Optional[bytes] = ..., name_prefix: _Optional[str] = ..., through_date: _Optional[str] = ..., equity_account_id: _Optional[int] = ...) -> None: ...
+
+class CloseIncomeResponse(_message.Message):
     __slots__ = ("result",)
     RESULT_FIELD_NUMBER: _ClassVar[int]
     result: _commands_pb2.CommandResult

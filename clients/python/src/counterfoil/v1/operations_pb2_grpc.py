@@ -72,6 +72,11 @@ class OperationServiceStub(object):
                 request_serializer=counterfoil_dot_v1_dot_operations__pb2.RefundTransferRequest.SerializeToString,
                 response_deserializer=counterfoil_dot_v1_dot_operations__pb2.RefundTransferResponse.FromString,
                 )
+        self.CloseIncome = channel.unary_unary(
+                '/counterfoil.v1.OperationService/CloseIncome',
+                request_serializer=counterfoil_dot_v1_dot_operations__pb2.CloseIncomeRequest.SerializeToString,
+                response_deserializer=counterfoil_dot_v1_dot_operations__pb2.CloseIncomeResponse.FromString,
+                )
 
 
 class OperationServiceServicer(object):
@@ -157,6 +162,13 @@ class OperationServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def CloseIncome(self, request, context):
+        """Moves the balances of revenue and expense accounts to an equity account, as closing entries.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_OperationServiceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -214,6 +226,11 @@ def add_OperationServiceServicer_to_server(servicer, server):
                     servicer.RefundTransfer,
                     request_deserializer=counterfoil_dot_v1_dot_operations__pb2.RefundTransferRequest.FromString,
                     response_serializer=counterfoil_dot_v1_dot_operations__pb2.RefundTransferResponse.SerializeToString,
+            ),
+            'CloseIncome': grpc.unary_unary_rpc_method_handler(
+                    servicer.CloseIncome,
+                    request_deserializer=counterfoil_dot_v1_dot_operations__pb2.CloseIncomeRequest.FromString,
+                    response_serializer=counterfoil_dot_v1_dot_operations__pb2.CloseIncomeResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -411,5 +428,22 @@ class OperationService(object):
         return grpc.experimental.unary_unary(request, target, '/counterfoil.v1.OperationService/RefundTransfer',
             counterfoil_dot_v1_dot_operations__pb2.RefundTransferRequest.SerializeToString,
             counterfoil_dot_v1_dot_operations__pb2.RefundTransferResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def CloseIncome(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/counterfoil.v1.OperationService/CloseIncome',
+            counterfoil_dot_v1_dot_operations__pb2.CloseIncomeRequest.SerializeToString,
+            counterfoil_dot_v1_dot_operations__pb2.CloseIncomeResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)

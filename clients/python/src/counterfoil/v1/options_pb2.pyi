@@ -111,6 +111,10 @@ SUPERSEDED_BY_FIELD_NUMBER: _ClassVar[int]
 superseded_by: _descriptor.FieldDescriptor
 IN_MILLIONTHS_FIELD_NUMBER: _ClassVar[int]
 in_millionths: _descriptor.FieldDescriptor
+KEPT_IF_OMITTED_FIELD_NUMBER: _ClassVar[int]
+kept_if_omitted: _descriptor.FieldDescriptor
+ALL_IF_OMITTED_FIELD_NUMBER: _ClassVar[int]
+all_if_omitted: _descriptor.FieldDescriptor
 ALWAYS_DISPLAYED_FIELD_NUMBER: _ClassVar[int]
 always_displayed: _descriptor.FieldDescriptor
 SECRET_FIELD_NUMBER: _ClassVar[int]
@@ -119,6 +123,8 @@ IS_DATE_FIELD_NUMBER: _ClassVar[int]
 is_date: _descriptor.FieldDescriptor
 MESSAGE_SINCE_FIELD_NUMBER: _ClassVar[int]
 message_since: _descriptor.FieldDescriptor
+REPLACES_WHOLE_FIELD_NUMBER: _ClassVar[int]
+replaces_whole: _descriptor.FieldDescriptor
 VALUE_SINCE_FIELD_NUMBER: _ClassVar[int]
 value_since: _descriptor.FieldDescriptor
 EFFECT_FIELD_NUMBER: _ClassVar[int]

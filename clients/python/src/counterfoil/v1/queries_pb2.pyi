@@ -341,20 +341,22 @@ class GetAccountRequest(_message.Message):
     def __init__(self, account_id: _Optional[int] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ...) -> None: ...
 
 class GetAccountResponse(_message.Message):
-    __slots__ = ("account", "balances", "holds", "holds_truncated", "position", "trading_limits")
+    __slots__ = ("account", "balances", "holds", "holds_truncated", "position", "trading_limits", "expected")
     ACCOUNT_FIELD_NUMBER: _ClassVar[int]
     BALANCES_FIELD_NUMBER: _ClassVar[int]
     HOLDS_FIELD_NUMBER: _ClassVar[int]
     HOLDS_TRUNCATED_FIELD_NUMBER: _ClassVar[int]
     POSITION_FIELD_NUMBER: _ClassVar[int]
     TRADING_LIMITS_FIELD_NUMBER: _ClassVar[int]
+    EXPECTED_FIELD_NUMBER: _ClassVar[int]
     account: Account
     balances: _containers.RepeatedCompositeFieldContainer[_types_pb2.Balance]
     holds: _containers.RepeatedCompositeFieldContainer[Hold]
     holds_truncated: bool
     position: _types_pb2.Position
     trading_limits: _containers.RepeatedCompositeFieldContainer[_commands_pb2.SetTradingLimits]
-    def __init__(self, account: _Optional[_Union[Account, _Mapping]] = ..., balances: _Optional[_Iterable[_Union[_types_pb2.Balance, _Mapping]]] = ..., holds: _Optional[_Iterable[_Union[Hold, _Mapping]]] = ..., holds_truncated: bool = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ..., trading_limits: _Optional[_Iterable[_Union[_commands_pb2.SetTradingLimits, _Mapping]]] = ...) -> None: ...
+    expected: _containers.RepeatedCompositeFieldContainer[_types_pb2.NormalBalance]
+    def __init__(self, account: _Optional[_Union[Account, _Mapping]] = ..., balances: _Optional[_Iterable[_Union[_types_pb2.Balance, _Mapping]]] = ..., holds: _Optional[_Iterable[_Union[Hold, _Mapping]]] = ..., holds_truncated: bool = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ..., trading_limits: _Optional[_Iterable[_Union[_commands_pb2.SetTradingLimits, _Mapping]]] = ..., expected: _Optional[_Iterable[_Union[_types_pb2.NormalBalance, _Mapping]]] = ...) -> None: ...
 
 class ListAccountsRequest(_message.Message):
     __slots__ = ("page", "consistency")

@@ -116,6 +116,64 @@ class ListPositionsResponse(_message.Message):
     position: _types_pb2.Position
     def __init__(self, positions: _Optional[_Iterable[_Union[MarketPosition, _Mapping]]] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
 
+class GetProfitRequest(_message.Message):
+    __slots__ = ("account_id", "currency_asset_id", "from_time", "until_time", "consistency")
+    ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
+    CURRENCY_ASSET_ID_FIELD_NUMBER: _ClassVar[int]
+    FROM_TIME_FIELD_NUMBER: _ClassVar[int]
+    UNTIL_TIME_FIELD_NUMBER: _ClassVar[int]
+    CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    account_id: int
+    currency_asset_id: int
+    from_time: int
+    until_time: int
+    consistency: _types_pb2.Consistency
+    def __init__(self, account_id: _Optional[int] = ..., currency_asset_id: _Optional[int] = ..., from_time: _Optional[int] = ..., until_time: _Optional[int] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ...) -> None: ...
+
+class GetProfitResponse(_message.Message):
+    __slots__ = ("assets", "total", "from_time", "position")
+    ASSETS_FIELD_NUMBER: _ClassVar[int]
+    TOTAL_FIELD_NUMBER: _ClassVar[int]
+    FROM_TIME_FIELD_NUMBER: _ClassVar[int]
+    POSITION_FIELD_NUMBER: _ClassVar[int]
+    assets: _containers.RepeatedCompositeFieldContainer[AssetProfit]
+    total: Profit
+    from_time: int
+    position: _types_pb2.Position
+    def __init__(self, assets: _Optional[_Iterable[_Union[AssetProfit, _Mapping]]] = ..., total: _Optional[_Union[Profit, _Mapping]] = ..., from_time: _Optional[int] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
+
+class AssetProfit(_message.Message):
+    __slots__ = ("asset_id", "opening_quantity", "closing_quantity", "profit")
+    ASSET_ID_FIELD_NUMBER: _ClassVar[int]
+    OPENING_QUANTITY_FIELD_NUMBER: _ClassVar[int]
+    CLOSING_QUANTITY_FIELD_NUMBER: _ClassVar[int]
+    PROFIT_FIELD_NUMBER: _ClassVar[int]
+    asset_id: int
+    opening_quantity: int
+    closing_quantity: int
+    profit: Profit
+    def __init__(self, asset_id: _Optional[int] = ..., opening_quantity: _Optional[int] = ..., closing_quantity: _Optional[int] = ..., profit: _Optional[_Union[Profit, _Mapping]] = ...) -> None: ...
+
+class Profit(_message.Message):
+    __slots__ = ("currency_asset_id", "opening_value", "transferred", "traded", "closing_value", "fees", "net", "uses_first_price")
+    CURRENCY_ASSET_ID_FIELD_NUMBER: _ClassVar[int]
+    OPENING_VALUE_FIELD_NUMBER: _ClassVar[int]
+    TRANSFERRED_FIELD_NUMBER: _ClassVar[int]
+    TRADED_FIELD_NUMBER: _ClassVar[int]
+    CLOSING_VALUE_FIELD_NUMBER: _ClassVar[int]
+    FEES_FIELD_NUMBER: _ClassVar[int]
+    NET_FIELD_NUMBER: _ClassVar[int]
+    USES_FIRST_PRICE_FIELD_NUMBER: _ClassVar[int]
+    currency_asset_id: int
+    opening_value: int
+    transferred: int
+    traded: int
+    closing_value: int
+    fees: int
+    net: int
+    uses_first_price: bool
+    def __init__(self, currency_asset_id: _Optional[int] = ..., opening_value: _Optional[int] = ..., transferred: _Optional[int] = ..., traded: _Optional[int] = ..., closing_value: _Optional[int] = ..., fees: _Optional[int] = ..., net: _Optional[int] = ..., uses_first_price: bool = ...) -> None: ...
+
 class GetTradeRequest(_message.Message):
     __slots__ = ("trade_id", "consistency")
     TRADE_ID_FIELD_NUMBER: _ClassVar[int]

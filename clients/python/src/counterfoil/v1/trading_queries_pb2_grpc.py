@@ -25,6 +25,11 @@ class TradingServiceStub(object):
                 request_serializer=counterfoil_dot_v1_dot_trading__queries__pb2.ListPositionsRequest.SerializeToString,
                 response_deserializer=counterfoil_dot_v1_dot_trading__queries__pb2.ListPositionsResponse.FromString,
                 )
+        self.GetProfit = channel.unary_unary(
+                '/counterfoil.v1.TradingService/GetProfit',
+                request_serializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetProfitRequest.SerializeToString,
+                response_deserializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetProfitResponse.FromString,
+                )
         self.GetTrade = channel.unary_unary(
                 '/counterfoil.v1.TradingService/GetTrade',
                 request_serializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetTradeRequest.SerializeToString,
@@ -85,6 +90,13 @@ class TradingServiceServicer(object):
 
     def ListPositions(self, request, context):
         """Returns an account's position and its profit and loss in each market, now or at a past time.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def GetProfit(self, request, context):
+        """Returns an account's profit and loss in a period, in a currency that the caller chooses.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -165,6 +177,11 @@ def add_TradingServiceServicer_to_server(servicer, server):
                     servicer.ListPositions,
                     request_deserializer=counterfoil_dot_v1_dot_trading__queries__pb2.ListPositionsRequest.FromString,
                     response_serializer=counterfoil_dot_v1_dot_trading__queries__pb2.ListPositionsResponse.SerializeToString,
+            ),
+            'GetProfit': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetProfit,
+                    request_deserializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetProfitRequest.FromString,
+                    response_serializer=counterfoil_dot_v1_dot_trading__queries__pb2.GetProfitResponse.SerializeToString,
             ),
             'GetTrade': grpc.unary_unary_rpc_method_handler(
                     servicer.GetTrade,
@@ -253,6 +270,23 @@ class TradingService(object):
         return grpc.experimental.unary_unary(request, target, '/counterfoil.v1.TradingService/ListPositions',
             counterfoil_dot_v1_dot_trading__queries__pb2.ListPositionsRequest.SerializeToString,
             counterfoil_dot_v1_dot_trading__queries__pb2.ListPositionsResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def GetProfit(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/counterfoil.v1.TradingService/GetProfit',
+            counterfoil_dot_v1_dot_trading__queries__pb2.GetProfitRequest.SerializeToString,
+            counterfoil_dot_v1_dot_trading__queries__pb2.GetProfitResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
 

@@ -2,7 +2,7 @@ from counterfoil.v1 import options_pb2 as _options_pb2
 from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
-from typing import ClassVar as _ClassVar, Optional as _Optional
+from typing import ClassVar as _ClassVar, Mapping as _Mapping, Optional as _Optional, Union as _Union
 
 DESCRIPTOR: _descriptor.FileDescriptor
 
@@ -483,7 +483,7 @@ class Position(_message.Message):
     def __init__(self, term: _Optional[int] = ..., index: _Optional[int] = ..., sequence: _Optional[int] = ...) -> None: ...
 
 class Balance(_message.Message):
-    __slots__ = ("account_id", "asset_id", "posted", "reserved", "available", "credit_limit", "allowed", "blocked", "blocked_unknown", "version", "may_issue", "balance_max")
+    __slots__ = ("account_id", "asset_id", "posted", "reserved", "available", "credit_limit", "allowed", "blocked", "blocked_unknown", "version", "may_issue", "balance_max", "normal")
     ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     POSTED_FIELD_NUMBER: _ClassVar[int]
@@ -496,6 +496,7 @@ class Balance(_message.Message):
     VERSION_FIELD_NUMBER: _ClassVar[int]
     MAY_ISSUE_FIELD_NUMBER: _ClassVar[int]
     BALANCE_MAX_FIELD_NUMBER: _ClassVar[int]
+    NORMAL_FIELD_NUMBER: _ClassVar[int]
     account_id: int
     asset_id: int
     posted: int
@@ -508,7 +509,22 @@ class Balance(_message.Message):
     version: int
     may_issue: bool
     balance_max: int
-    def __init__(self, account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., posted: _Optional[int] = ..., reserved: _Optional[int] = ..., available: _Optional[int] = ..., credit_limit: _Optional[int] = ..., allowed: bool = ..., blocked: _Optional[int] = ..., blocked_unknown: bool = ..., version: _Optional[int] = ..., may_issue: bool = ..., balance_max: _Optional[int] = ...) -> None: ...
+    normal: NormalBalance
+    def __init__(self, account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., posted: _Optional[int] = ..., reserved: _Optional[int] = ..., available: _Optional[int] = ..., credit_limit: _Optional[int] = ..., allowed: bool = ..., blocked: _Optional[int] = ..., blocked_unknown: bool = ..., version: _Optional[int] = ..., may_issue: bool = ..., balance_max: _Optional[int] = ..., normal: _Optional[_Union[NormalBalance, _Mapping]] = ...) -> None: ...
+
+class NormalBalance(_message.Message):
+    __slots__ = ("asset_id", "posted", "pending_in", "pending_out", "available")
+    ASSET_ID_FIELD_NUMBER: _ClassVar[int]
+    POSTED_FIELD_NUMBER: _ClassVar[int]
+    PENDING_IN_FIELD_NUMBER: _ClassVar[int]
+    PENDING_OUT_FIELD_NUMBER: _ClassVar[int]
+    AVAILABLE_FIELD_NUMBER: _ClassVar[int]
+    asset_id: int
+    posted: int
+    pending_in: int
+    pending_out: int
+    available: int
+    def __init__(self, asset_id: _Optional[int] = ..., posted: _Optional[int] = ..., pending_in: _Optional[int] = ..., pending_out: _Optional[int] = ..., available: _Optional[int] = ...) -> None: ...
 
 class Posting(_message.Message):
     __slots__ = ("account_id", "asset_id", "amount", "hold", "posted", "reserved", "number")

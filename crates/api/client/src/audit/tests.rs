@@ -30,7 +30,7 @@ fn false_and_zero_values_change_the_sentence() {
     let suspension = |suspended| api::PrincipalSuspended { principal: principal(), suspended, ..Default::default() };
     let terms =
         api::SetAccountAsset { account_id: 7, asset_id: 1, allowed: false, credit_limit: 0, ..Default::default() };
-    let limits = api::SetTradingLimits { account_id: 7, asset_id: 1, limits: None };
+    let limits = api::SetTradingLimits { account_id: 7, asset_id: 1, limits: None, ..Default::default() };
     for (body, expected) in [
         (Body::RoleSet(role(true)), "granted the role trader on account 7 to bob"),
         (Body::RoleSet(role(false)), "revoked the role trader on account 7 from bob"),
@@ -40,7 +40,7 @@ fn false_and_zero_values_change_the_sentence() {
         (Body::KeyWindowSet(api::SetKeyWindow { seconds: 30 * 86_400 }), "key window set: seconds 2592000"),
         (Body::TradingLimitsSet(limits), "trading limits set: account 7, asset USD, limits none"),
         (
-            Body::PriceBandsSet(api::SetPriceBands { market_id: 5, bands: None }),
+            Body::PriceBandsSet(api::SetPriceBands { market_id: 5, bands: None, ..Default::default() }),
             "price bands set: market 5, bands none",
         ),
         (Body::AccountAssetSet(terms), "account asset set: account 7, asset USD, allowed no, credit limit 0.00 USD"),

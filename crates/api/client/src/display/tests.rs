@@ -43,7 +43,7 @@ fn ids_become_names_and_amounts_use_the_scale_of_their_asset() {
 #[test]
 fn an_unset_value_that_states_a_fact_is_displayed() {
     for limits in [None, Some(api::TradingLimits::default())] {
-        let removed = api::SetTradingLimits { account_id: 7, asset_id: 1, limits };
+        let removed = api::SetTradingLimits { account_id: 7, asset_id: 1, limits, ..Default::default() };
         assert_eq!(displayed(&removed), "account 7, asset USD, limits none");
     }
     assert_eq!(displayed(&api::CancelAllSet { account_id: 7, cancel_all_at: 0 }), "account 7, cancel all at none");

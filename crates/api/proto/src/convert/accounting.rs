@@ -307,6 +307,7 @@ pub(super) fn annotations(wire: &pb::command::Body) -> Validated<Option<Box<Anno
             effective_date: date(day, "effective_date")?,
             request_hash: None,
             owner: None,
+            kept: 0,
         })
     };
     let annotations = validate().map_err(|error: Invalid| error.within(field))?;

@@ -26,6 +26,10 @@ pub fn command(wire: &pb::Command) -> Validated<Command> {
     if let Some(key) = keys::stored_key(&wire.id) {
         annotations.get_or_insert_default().key = Some(key);
     }
+    let kept = since_5!(super::settings::kept(wire_body, &body)?, 0);
+    if kept != 0 {
+        annotations.get_or_insert_default().kept = kept;
+    }
     Ok(Command { id, linked: wire.linked, body, annotations })
 }
 
@@ -35,6 +39,8 @@ impl ToWire<pb::Command> for Command {
         let mut body = wire_body(&self.body);
         if let Some(annotations) = annotations {
             accounting::annotate(&mut body, annotations.to_wire());
+            #[cfg(feature = "api-5")]
+            super::settings::set_clear(&mut body, self);
         }
         pb::Command { id: keys::given(self.id, annotations), linked: self.linked, body: Some(body) }
     }

@@ -15,7 +15,9 @@ two_way! {
     SetAccountState { account_id: account, state, lift } check lifts_a_freeze;
     SetAccountAsset {
         account_id: account, asset_id: asset, allowed, credit_limit = or_zero, may_issue, balance_max, reset_omitted,
-    } check issues_or_is_limited;
+    }
+    outgoing { #[cfg(feature = "api-5")] clear: None }
+    check issues_or_is_limited;
     SetKeyWindow { seconds = key_window };
 
     Transfer { debit_account_id: debit, credit_account_id: credit, asset_id: asset, amount, user_data, code }
@@ -23,7 +25,7 @@ two_way! {
     outgoing { pending: it.mode != TransferMode::Immediate, expires_at: expiry(it.mode).to_wire() }
     unmapped { expires_after_seconds };
 
-    PostPending { transfer_id: transfer, amount };
+    PostPending { transfer_id: transfer, amount } outgoing { #[cfg(feature = "api-5")] full_amount: false };
     VoidPending { transfer_id: transfer };
     ReverseTransfer { original_id: original, transfer } check reversal_is_immediate;
 }

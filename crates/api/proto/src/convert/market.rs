@@ -48,7 +48,7 @@ two_way! {
 
     SetPriceBands { market_id: market }
     incoming { bands: or(&wire.bands, "bands", PriceBands::default())? }
-    outgoing { bands: unless_default(&it.bands) };
+    outgoing { bands: unless_default(&it.bands), #[cfg(feature = "api-5")] clear: None };
     PriceBands {
         static_band = at_most(Self::UNIT),
         dynamic_band = at_most(Self::UNIT),
@@ -57,7 +57,7 @@ two_way! {
 
     SetTradingLimits { account_id: account, asset_id: asset }
     incoming { limits: or(&wire.limits, "limits", TradingLimits::default())? }
-    outgoing { limits: unless_default(&it.limits) };
+    outgoing { limits: unless_default(&it.limits), #[cfg(feature = "api-5")] clear: None };
     TradingLimits { order_max = or_zero, open_max = or_zero, position_max = or_zero };
 }
 

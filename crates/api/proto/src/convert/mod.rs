@@ -26,6 +26,8 @@ mod prelude;
 mod quotes;
 pub mod request;
 pub mod result;
+#[cfg(feature = "api-5")]
+mod settings;
 mod supply;
 #[cfg(test)]
 mod tests;

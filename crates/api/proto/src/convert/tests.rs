@@ -148,7 +148,7 @@ fn invalid_fields_are_reported_with_path_and_reason() {
         (moved(|it| it.user_data = Bytes::from_static(&[1; 17])), "transfer.user_data", WrongLength),
         (of(Wire::PostPending(pb::PostPending::default())), "post_pending.transfer_id", Missing),
         (
-            of(Wire::PostPending(pb::PostPending { transfer_id: id(1), amount: TOO_LARGE })),
+            of(Wire::PostPending(pb::PostPending { transfer_id: id(1), amount: TOO_LARGE, full_amount: false })),
             "post_pending.amount",
             OutOfRange,
         ),
@@ -247,7 +247,8 @@ fn unset_fields_get_defaults() {
     };
     assert_eq!(created.phase, Phase::Continuous);
     let Ok(Body::PostPending(post)) =
-        command(&of(Wire::PostPending(pb::PostPending { transfer_id: id(1), amount: 0 }))).map(|it| it.body)
+        command(&of(Wire::PostPending(pb::PostPending { transfer_id: id(1), amount: 0, full_amount: false })))
+            .map(|it| it.body)
     else {
         panic!("expected a valid post");
     };

@@ -26,6 +26,8 @@ record! {
         6 => pub request_hash: Option<u64>,
         /// The connection that must own one of the caller's gateway sessions. A command also has `request_hash`.
         7 => pub owner: Option<OwnerId>,
+        /// The mask of the [settings](super::Setting) that keep their values. It is never set in an event.
+        8 => pub kept: u32,
     }
 }
 
@@ -36,7 +38,7 @@ impl Annotations {
     #[inline]
     pub fn recorded(&self) -> Option<Box<Self>> {
         let owner = self.owner.filter(|_| self.key.is_some());
-        let recorded = Self { request_hash: None, owner, ..self.clone() };
+        let recorded = Self { request_hash: None, owner, kept: 0, ..self.clone() };
         recorded.has_optional().then(|| Box::new(recorded))
     }
 }

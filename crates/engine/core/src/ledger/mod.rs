@@ -15,6 +15,7 @@ mod prefetch;
 mod query;
 pub mod records;
 mod rewind;
+mod settings;
 
 use crate::access::{Access, reused_key};
 use crate::base::{Application, Context};
@@ -168,7 +169,9 @@ impl Ledger {
         Origin { key: command.key(), fingerprint, by, has_compound_keys, has_level_5_keys }
     }
 
-    fn apply_command(&mut self, command: &Command, origin: Origin, cx: &mut Context<'_>) {
+    fn apply_command(&mut self, given: &Command, origin: Origin, cx: &mut Context<'_>) {
+        let merged = (given.kept_settings() != 0).then(|| Box::new(self.with_kept_settings(given)));
+        let command = merged.as_deref().unwrap_or(given);
         let missing_permission = self.missing_permission_if_enabled(origin.by, &command.body, cx);
         if let Some(prior_outcome) = self.prior_outcome(&origin, missing_permission.is_none(), cx) {
             let prior_outcome = self.compare_issuer_flag(prior_outcome, &command.body, cx);
@@ -177,7 +180,8 @@ impl Ledger {
             return;
         }
         if missing_permission.is_some() {
-            return self.deny(&command.body, origin, missing_permission, cx);
+            // The record of a denial must not reveal the current settings.
+            return self.deny(&given.body, origin, missing_permission, cx);
         }
         // Only a hold can be the retry of a hold, so no other command pays for this lookup.
         let is_old_hold = match &command.body {

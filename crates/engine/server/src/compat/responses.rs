@@ -3,10 +3,9 @@
 use std::any::Any;
 
 use tonic::Response;
-use tonic::metadata::MetadataValue;
 
-use super::Profile;
-use counterfoil_proto::api_level::{Change, WARNING_METADATA};
+use super::{Profile, with_warning};
+use counterfoil_proto::api_level::Change;
 use counterfoil_proto::v1 as pb;
 
 const OLDER_ACCOUNTS_WARNING: &str = "the request has tonic's default user agent and no API level, so an asset or \
@@ -20,11 +19,7 @@ const INFERRED_CLOSING_WARNING: &str = "the income statement omits unmarked entr
 /// Returns the response to a unary call, with any warning in its metadata.
 pub fn respond<M: Any>(mut message: M, profile: Profile) -> Response<M> {
     let warning = translate_response(&mut message, profile);
-    let mut response = Response::new(message);
-    if let Some(warning) = warning {
-        response.metadata_mut().append(WARNING_METADATA, MetadataValue::from_static(warning));
-    }
-    response
+    with_warning(Response::new(message), warning)
 }
 
 /// Translates a response of any type. Returns a warning if the result could mislead a caller that has declared no level.

@@ -4,6 +4,9 @@ use tonic::{Request, Response};
 
 use super::operation::invalid;
 use super::service::{Operations, RpcResult};
+use crate::auth::authenticate::Caller;
+use crate::compat::check_amount;
+use crate::errors::ApiError;
 use counterfoil_proto::convert::Reason;
 use counterfoil_proto::v1 as pb;
 
@@ -13,7 +16,9 @@ impl Operations {
         request: Request<pb::RefundTransferRequest>,
     ) -> RpcResult<pb::RefundTransferResponse> {
         let operation = self.begin(&request)?;
-        let pb::RefundTransferRequest { id, transfer_id, amount } = request.into_inner();
+        let profile = Caller::of(&request)?.profile();
+        let pb::RefundTransferRequest { id, transfer_id, amount, full_amount } = request.into_inner();
+        check_amount(amount, full_amount, profile).map_err(ApiError::from)?;
         let query = pb::GetTransferRequest { transfer_id: transfer_id.clone(), consistency: None };
         let original = operation.get_transfer(query).await?;
         let Some(mut reversal) = original.reversal() else {

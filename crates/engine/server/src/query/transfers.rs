@@ -434,7 +434,11 @@ mod tests {
                 Body::Transfer(pb::Transfer { code: number as u32 % 3, user_data, ..transfer }),
             );
             if number % 4 == 0 {
-                venue.send(Body::PostPending(pb::PostPending { transfer_id: id_bytes(CommandId(number)), amount: 3 }));
+                venue.send(Body::PostPending(pb::PostPending {
+                    transfer_id: id_bytes(CommandId(number)),
+                    amount: 3,
+                    full_amount: false,
+                }));
             }
         }
         let last = venue.last();
@@ -481,7 +485,7 @@ mod tests {
         assert_eq!((listed(&venue, new).await.reversed_amount, venue.store.requests()), (5, 0));
         assert_eq!(listed(&venue, old).await.reversed_amount, 30);
 
-        let post = pb::PostPending { transfer_id: id_bytes(HELD), amount: 50 };
+        let post = pb::PostPending { transfer_id: id_bytes(HELD), amount: 50, full_amount: false };
         let posted = send(&mut venue, CommandId(1_006), Body::PostPending(post));
         assert_eq!(entered(&venue, HELD).await, None);
         let again = send(&mut venue, HELD, pay(60, true));

@@ -11,6 +11,7 @@ mod bytes;
 mod key;
 mod notation;
 mod number;
+mod presence;
 mod symbols;
 #[cfg(test)]
 mod tests;
@@ -44,6 +45,7 @@ const MEMBERS_TYPICAL: usize = 8;
 pub fn message(descriptor: &MessageDescriptor, text: &[u8], symbols: &mut Symbols) -> Result<Vec<u8>, HttpError> {
     let json: &RawValue = serde_json::from_slice(text).map_err(|error| malformed(&error.to_string()))?;
     symbols.consistency = None;
+    symbols.cleared.clear();
     object(descriptor, json, symbols)
 }
 
@@ -54,6 +56,7 @@ fn object(descriptor: &MessageDescriptor, json: &RawValue, symbols: &mut Symbols
         Vec::with_capacity(MEMBERS_TYPICAL),
         Vec::with_capacity(MEMBERS_TYPICAL),
     );
+    let has_presence = symbols.api_level.has(Change::FieldPresence);
     for (Text(name), json) in members {
         let unknown = || malformed(&format!("unknown field '{}'", shortened(&name)));
         let member = Member::find(descriptor, &name).ok_or_else(unknown)?;
@@ -78,7 +81,14 @@ fn object(descriptor: &MessageDescriptor, json: &RawValue, symbols: &mut Symbols
             value(field, json, symbols, &mut message)
         };
         written.map_err(|error| error.within(member.name()))?;
+        // The encoding of an integer or a boolean ends with this byte only if the value is zero or false.
+        if has_presence && message.last() == Some(&0) {
+            presence::note_zero(field, &mut symbols.cleared).map_err(|error| error.within(member.name()))?;
+        }
         set.push(member);
+    }
+    if has_presence {
+        presence::complete(descriptor, &set, &mut symbols.cleared, &mut message);
     }
     if descriptor.name() == "Consistency" {
         let level = pb::Consistency::decode(message.as_slice()).ok();

@@ -28,8 +28,10 @@ pub struct Symbols {
     pub(crate) has_ticket: bool,
     /// The consistency level of the current request, if it specifies a valid one.
     pub(crate) consistency: Option<Consistency>,
-    /// The caller's API level, which decides what quoted digits mean.
+    /// The caller's API level, which decides what quoted digits and zeros mean.
     pub(crate) api_level: ApiLevel,
+    /// The settings that the current command gives as zero or false.
+    pub(crate) cleared: Vec<String>,
 }
 
 impl Symbols {

@@ -78,7 +78,7 @@ fn foreign_phase_commands_that_extend_an_auction_are_reconstructed() {
     let phase = |phase: api::Phase| Body::SetMarketPhase(api::SetMarketPhase { market_id, phase: phase.into() });
     let bands = Some(api::PriceBands { static_band: 100_000, dynamic_band: 0, auction_seconds: 3_600 });
     for body in [
-        Body::SetPriceBands(api::SetPriceBands { market_id, bands }),
+        Body::SetPriceBands(api::SetPriceBands { market_id, bands, clear: None }),
         Body::SetReferencePrice(api::SetReferencePrice { market_id, price: 100, corrects_first_price: false }),
         phase(api::Phase::Auction),
         order(ANN, api::Side::Sell, 5, 3),

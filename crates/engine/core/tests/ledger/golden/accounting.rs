@@ -5,7 +5,7 @@ use std::fmt::Write;
 use counterfoil_core::Ledger;
 use counterfoil_core::command::{
     AccountDescription, AccountRef, Annotations, BalanceCondition, Body, ClosePeriod, CreateAccount, DescribeAccount,
-    IncreaseTransaction, Leg, LegTerms, MarkClosingEntry, PostTransaction, ReverseTransaction, Transaction,
+    IncreaseTransaction, Leg, LegTerms, MarkClosingEntry, PostTransaction, ReverseTransaction, Setting, Transaction,
     VoidTransaction,
 };
 use counterfoil_core::decimal;
@@ -64,6 +64,7 @@ impl Parser<'_, '_> {
         let annotations = Annotations {
             key: key.and_then(TextKey::new),
             owner: None,
+            kept: if self.eat("keeping") { self.settings() } else { 0 },
             request_hash: if self.eat("request") { Some(self.decimal("a hash", 0)?) } else { None },
             effective_date: if self.eat("dated") { Some(self.date()?) } else { None },
             reference: Line::cut(if self.eat("ref") { self.next("a reference")? } else { "" }),
@@ -71,6 +72,20 @@ impl Parser<'_, '_> {
             memo: Line::cut(&if self.eat("memo") { self.rest() } else { String::new() }),
         };
         Ok((annotations != Annotations::default()).then(|| Box::new(annotations)))
+    }
+
+    /// Parses the names of settings, and returns their mask.
+    fn settings(&mut self) -> u32 {
+        Setting::mask(&[
+            (Setting::Allowed, self.eat("allowed")),
+            (Setting::CreditLimit, self.eat("credit")),
+            (Setting::OrderMax, self.eat("order")),
+            (Setting::OpenMax, self.eat("open")),
+            (Setting::PositionMax, self.eat("position")),
+            (Setting::StaticBand, self.eat("static")),
+            (Setting::DynamicBand, self.eat("dynamic")),
+            (Setting::AuctionSeconds, self.eat("auction")),
+        ])
     }
 
     pub fn account_name(&mut self) -> Result<AccountName> {

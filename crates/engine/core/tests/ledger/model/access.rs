@@ -145,6 +145,7 @@ impl Model {
             return None;
         }
         let missing = |(index, command): (usize, &Command)| {
+            let command = self.with_kept_settings(command);
             let control = || self.missing_control(&command.body).filter(|_| !self.is_grandfathered(&command.body));
             Some((index, self.missing_permission(&command.body).or_else(control)?))
         };

@@ -48,6 +48,7 @@ mod quotes;
 mod releases;
 mod replan;
 mod resolution;
+mod settings;
 mod stops;
 mod supply;
 mod trading;
@@ -433,8 +434,8 @@ impl Model {
 
     fn apply_fresh(&mut self, command: &Command) -> Expected {
         let result = match self.resolution.clone() {
-            Some(resolution) => self.try_resolved(command, &resolution),
-            None => self.try_command(command),
+            Some(resolution) => self.try_resolved(&self.with_kept_settings(command), &resolution),
+            None => self.try_command(&self.with_kept_settings(command)),
         };
         match result {
             Ok(mut events) => {

@@ -72,6 +72,7 @@ fn annotations(index: u64) -> Annotations {
         // The workload starts on day 0, so these dates are in the past, the present and the future.
         effective_date: Some(Day((index / CYCLE % 3) as i32 - 1)),
         request_hash: None,
+        kept: 0,
     }
 }
 

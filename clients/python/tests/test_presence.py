@@ -1,0 +1,55 @@
+"""At API level 5, a zero differs from an omitted field."""
+
+from __future__ import annotations
+
+import dataclasses
+import pickle
+from typing import Any
+
+import pytest
+
+from counterfoil import Command
+from counterfoil.codec import Codec
+from counterfoil.facts import Facts
+from counterfoil.messages import PostPending, PriceBands, SetAccountAsset, SetPriceBands, SetTradingLimits, TradingLimits
+from counterfoil.v1 import commands_pb2
+
+
+def encode(body: Any, api_level: int | None = 5) -> Any:
+    facts = Facts()
+    facts.learn("scale", 1, 2)
+    command = Codec(facts, api_level).encode_command(Command(body))
+    return getattr(command, command.WhichOneof("body"))
+
+
+def cleared(body: Any) -> list[str]:
+    return [field.name for field, _ in encode(body).clear.ListFields()]
+
+
+def test_only_an_omitted_amount_is_the_full_amount() -> None:
+    assert encode(PostPending(transfer_key="a")).full_amount
+    assert not encode(PostPending(transfer_key="a"), None).full_amount
+    with pytest.raises(ValueError, match="omit it for the full amount"):
+        encode(PostPending(transfer_key="a", amount=0))
+    with pytest.warns(UserWarning, match="means the full amount"):
+        assert not encode(PostPending(transfer_key="a", amount=0), None).full_amount
+
+
+def test_only_a_given_zero_clears_a_setting() -> None:
+    cap = SetAccountAsset(account_id=7, asset_id=1, balance_max=1000)
+    assert cleared(cap) == cleared(dataclasses.replace(pickle.loads(pickle.dumps(cap)))) == []
+    reset = dataclasses.replace(cap, allowed=False, credit_limit=0)
+    assert cleared(reset) == ["allowed", "credit_limit"]
+    assert not encode(reset, None).HasField("clear")
+    bands = PriceBands(static_band=5)
+    assert cleared(SetPriceBands(market_id=1, bands=pickle.loads(pickle.dumps(bands)))) == []
+    assert cleared(SetPriceBands(market_id=1, bands=PriceBands(static_band=0, auction_seconds=0))) == [
+        "static_band",
+        "auction_seconds",
+    ]
+    with pytest.raises(ValueError, match="omit it to keep the value"):
+        encode(SetTradingLimits(account_id=7, asset_id=1, limits=TradingLimits(order_max=0)))
+
+
+def test_a_decoded_setting_has_its_plain_type() -> None:
+    assert Codec(Facts()).decode(commands_pb2.SetAccountAsset()).allowed is False

@@ -1,0 +1,221 @@
+//! Field presence: at API level 5, zero does not mean "everything", and an omitted setting is not reset.
+
+use std::collections::BTreeMap;
+
+use counterfoil::client::{ApiLevel, Client, ClientError, ClientOptions, id_to_hex};
+use counterfoil::proto::api_level::{METADATA, WARNING_METADATA};
+use counterfoil::proto::{schema, v1 as pb};
+use hyper::StatusCode;
+use pb::command::Body;
+use prost_reflect::{FieldDescriptor, Kind, MessageDescriptor};
+use serde_json::{Value, json};
+
+use super::http::client::HttpClient;
+use super::node::{ANN, BOB, MARKET, TestCluster, TestNode, USD, command, fresh_id, set_up, transfer};
+
+/// Returns the fields of a message and of the messages in it, each with whether it is in a replaced definition.
+fn walk(message: &MessageDescriptor, is_replaced: bool) -> Vec<(FieldDescriptor, bool)> {
+    let is_replaced = is_replaced || message.options().extensions().any(|(it, _)| it.name() == "replaces_whole");
+    let mut fields = Vec::new();
+    for field in message.fields() {
+        if let Kind::Message(inner) = field.kind() {
+            fields.extend(walk(&inner, is_replaced));
+        }
+        fields.push((field, is_replaced));
+    }
+    fields
+}
+
+/// Returns each kind of command, with its JSON name.
+fn commands() -> Vec<(String, MessageDescriptor)> {
+    let command = schema::descriptor::<pb::Command>();
+    command.fields().filter_map(|it| Some((it.json_name().to_owned(), it.kind().as_message()?.clone()))).collect()
+}
+
+fn has_rule(field: &FieldDescriptor) -> bool {
+    schema::is_kept_if_omitted(field) || schema::is_all_if_omitted(field)
+}
+
+#[test]
+fn every_numeric_or_optional_field_is_classified() {
+    let mut classes = BTreeMap::new();
+    for line in include_str!("presence/fields.txt").lines().filter(|line| !line.starts_with('#')) {
+        if let [message, class, fields @ ..] = line.split_whitespace().collect::<Vec<_>>().as_slice() {
+            classes.extend(fields.iter().map(|field| (format!("{message}.{field}"), *class)));
+        }
+    }
+    let operations = schema::methods().filter(|method| method.parent_service().name() == "OperationService");
+    let requests = commands().into_iter().map(|(_, message)| message).chain(operations.map(|method| method.input()));
+    let mut unused = classes.clone();
+    let mut wrong = Vec::new();
+    for (field, is_replaced) in requests.flat_map(|message| walk(&message, false)) {
+        let is_numeric =
+            !matches!(field.kind(), Kind::Bool | Kind::String | Kind::Bytes | Kind::Enum(_) | Kind::Message(_));
+        if has_rule(&field) || !(is_numeric || field.supports_presence()) {
+            continue;
+        }
+        let name = format!("{}.{}", field.parent_message().name(), field.name());
+        unused.remove(&name);
+        let is_right = match classes.get(&name).copied() {
+            Some("plain") => !field.supports_presence() && schema::zero_means(&field).is_none(),
+            Some("present") => field.supports_presence(),
+            Some("unset") => !field.supports_presence(),
+            Some("scope") => !matches!(schema::Meaning::of(&field), Some(schema::Meaning::Amount(_))),
+            Some("replaced") => is_replaced,
+            _ => false,
+        };
+        if !is_right {
+            wrong.push(name);
+        }
+    }
+    assert!(wrong.is_empty(), "classify these fields in tests/api/presence/fields.txt: {wrong:#?}");
+    assert!(unused.is_empty(), "remove these fields from tests/api/presence/fields.txt: {unused:#?}");
+}
+
+async fn post(web: &HttpClient, level: u32, method: &str, body: Value) -> (StatusCode, Value) {
+    let request = hyper::Request::post(format!("/v1/{method}")).header("content-type", "application/json");
+    let (status, _, response) =
+        web.send(0, request.header(METADATA, level).body(body.to_string().into()).unwrap()).await;
+    (status, response)
+}
+
+async fn execute(web: &HttpClient, level: u32, kind: &str, body: &Value) -> (StatusCode, Value) {
+    let mut command = json!({ "key": format!("presence {}", id_to_hex(&fresh_id())) });
+    command[kind] = body.clone();
+    post(web, level, "CommandService/Execute", json!({ "command": command })).await
+}
+
+fn client_at(node: &TestNode, level: u32) -> Client {
+    Client::new(&[&node.endpoint], ClientOptions::default()).unwrap().with_api_level(ApiLevel::new(level).unwrap())
+}
+
+#[track_caller]
+fn assert_zero_refused((status, response): (StatusCode, Value)) {
+    assert!(status == StatusCode::BAD_REQUEST && response.to_string().contains("omit it"), "{response}");
+}
+
+/// Returns a command's JSON with these values of its settings. A flag is true for any value but 0.
+fn with_settings(subject: &Value, message: &MessageDescriptor, values: &[(&FieldDescriptor, u32)]) -> Value {
+    let mut body = subject.clone();
+    for &(setting, number) in values {
+        let part = message.fields().find(|field| field.kind().as_message() == Some(setting.parent_message()));
+        let parent = match part {
+            Some(part) => &mut body[part.json_name()],
+            None => &mut body,
+        };
+        parent[setting.json_name()] = match setting.kind() {
+            Kind::Bool => json!(number != 0),
+            Kind::Uint64 => json!(number.to_string()),
+            _ => json!(number),
+        };
+    }
+    body
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_command_changes_only_the_settings_that_it_gives() {
+    let (cluster, web) = HttpClient::start(1).await;
+    let node = cluster.only();
+    set_up(node).await;
+    let restricted = pb::CreateAccount { account_id: 77, restricted: true, ..Default::default() };
+    node.accept(command(Body::CreateAccount(restricted))).await;
+    let client = client_at(node, 5);
+    for (kind, message) in commands().into_iter().filter(|(_, it)| it.get_field_by_name("clear").is_some()) {
+        let (event, subject) = match kind.as_str() {
+            "setAccountAsset" => ("accountAssetSet", json!({ "accountId": "77", "assetId": USD })),
+            "setTradingLimits" => ("tradingLimitsSet", json!({ "accountId": "77", "assetId": USD })),
+            "setPriceBands" => ("priceBandsSet", json!({ "marketId": MARKET })),
+            _ => panic!("add a sample of {kind}"),
+        };
+        let settings: Vec<_> = walk(&message, false).into_iter().map(|(field, _)| field).filter(has_rule).collect();
+        let body = |values: &[(&FieldDescriptor, u32)]| with_settings(&subject, &message, values);
+        let all: Vec<_> = settings.iter().map(|setting| (setting, 7)).collect();
+        for setting in &settings {
+            let others: Vec<_> = all.iter().copied().filter(|(other, _)| *other != setting).collect();
+            let changed = [others.as_slice(), &[(setting, 9)]].concat();
+            let mut cleared = subject.clone();
+            cleared["clear"][setting.json_name()] = json!(true);
+            let mut cases = vec![
+                (5, body(&[(setting, 9)]), body(&changed)),
+                (5, cleared, body(&others)),
+                (4, body(&[(setting, 9)]), body(&[(setting, 9)])),
+            ];
+            if schema::zero_means(setting).is_some() {
+                assert_zero_refused(execute(&web, 5, &kind, &body(&[(setting, 0)])).await);
+            } else {
+                cases.push((5, body(&[(setting, 0)]), body(&others)));
+            }
+            for (level, request, expected) in cases {
+                assert_eq!(execute(&web, 4, &kind, &body(&all)).await.0, StatusCode::OK);
+                let (_, response) = execute(&web, level, &kind, &request).await;
+                let sequence = response["result"]["position"]["sequence"].as_str();
+                let sequence = sequence.unwrap_or_else(|| panic!("{request}: {response}")).parse().unwrap();
+                let events = client.record_events(sequence).await.unwrap();
+                let recorded = serde_json::to_value(schema::reflect(&events[0])).unwrap();
+                assert_eq!(recorded[event], expected, "{request} at level {level}");
+            }
+        }
+    }
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn json_refuses_a_zero_that_would_mean_something_else() {
+    let (cluster, web) = HttpClient::start(1).await;
+    set_up(cluster.only()).await;
+    for (kind, message) in commands() {
+        for field in message.fields().filter(|field| has_rule(field) && schema::zero_means(field).is_some()) {
+            assert_zero_refused(execute(&web, 5, &kind, &with_settings(&json!({}), &message, &[(&field, 0)])).await);
+        }
+    }
+    let hold = pb::Transfer { pending: true, ..transfer(ANN, BOB, USD, 20) };
+    cluster.only().accept(pb::Command { id: "order".into(), ..command(Body::Transfer(hold)) }).await;
+    let (status, response) = execute(&web, 5, "postPending", &json!({ "transferKey": "order" })).await;
+    assert_eq!(status, StatusCode::OK, "{response}");
+    let mut refund = json!({ "key": "refund", "transferKey": "order" });
+    let (status, response) = post(&web, 5, "OperationService/RefundTransfer", refund.clone()).await;
+    assert_eq!(status, StatusCode::OK, "{response}");
+    refund["amount"] = json!("0");
+    assert_zero_refused(post(&web, 5, "OperationService/RefundTransfer", refund).await);
+    cluster.stop().await;
+}
+
+#[track_caller]
+fn assert_refused<T: std::fmt::Debug>(result: Result<T, ClientError>, remedy: &str) {
+    let Err(ClientError::Refused(refusal)) = result else { panic!("{result:?}") };
+    assert!(refusal.message.contains(remedy), "{refusal}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn protobuf_requires_an_explicit_field_for_everything() {
+    let cluster = TestCluster::exchange().await;
+    let node = cluster.only();
+    let (new, old) = (client_at(node, 5), client_at(node, 4));
+    let hold = command(Body::Transfer(pb::Transfer { pending: true, ..transfer(ANN, BOB, USD, 20) }));
+    node.accept(hold.clone()).await;
+    let post = |amount, full_amount| pb::Command {
+        id: "post".into(),
+        ..command(Body::PostPending(pb::PostPending { transfer_id: hold.id.clone(), amount, full_amount }))
+    };
+    assert_refused(new.execute(post(0, false)).await, "full_amount");
+    assert_refused(new.execute(post(5, true)).await, "full_amount");
+    assert_eq!(new.execute(post(0, true)).await.unwrap().rejection, 0);
+    assert!(old.execute(post(0, false)).await.unwrap().duplicate, "both forms have one fingerprint");
+
+    let refund = |full_amount| pb::RefundTransferRequest {
+        id: "refund".into(),
+        transfer_id: hold.id.clone(),
+        amount: 0,
+        full_amount,
+    };
+    assert_refused(new.refund_transfer(refund(false)).await, "full_amount");
+    assert_eq!(new.refund_transfer(refund(true)).await.unwrap().result.unwrap().rejection, 0);
+
+    let nothing = pb::SetPriceBands { market_id: MARKET, bands: None, clear: None };
+    assert_refused(new.execute(command(Body::SetPriceBands(nothing))).await, "clear");
+
+    let cap = pb::SetAccountAsset { account_id: ANN, asset_id: USD, balance_max: Some(i64::MAX), ..Default::default() };
+    let undeclared = pb::ExecuteRequest { command: Some(command(Body::SetAccountAsset(cap))) };
+    assert!(node.commands().execute(undeclared).await.unwrap().metadata().contains_key(WARNING_METADATA));
+    cluster.stop().await;
+}
