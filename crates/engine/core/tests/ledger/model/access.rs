@@ -2,15 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use counterfoil_core::command::{
-    AccountRef, AddToken, Body, Command, Receipt, ReportTrade, ReverseTransaction, SetRole,
-};
+use counterfoil_core::command::{AccountRef, AddToken, Body, Command, Receipt, ReverseTransaction, SetRole};
 use counterfoil_core::event::{
-    AccessSet, CommandDenied, EventBody, PrincipalSuspended, Right, RoleSet, TokenAdded, TokenRemoved, TradeTerms,
+    AccessSet, CommandDenied, EventBody, PrincipalSuspended, Right, RoleSet, TokenAdded, TokenRemoved,
 };
 use counterfoil_core::types::{
     AccountId, AccountName, AccountType, AssetId, AssetKind, CancelReason, CommandId, Over, PlanId, PlantId, PrefixId,
-    PrincipalId, PrincipalName, PurchaseId, Role, Side, WorkOrderId,
+    PrincipalId, PrincipalName, PurchaseId, Role, WorkOrderId,
 };
 use counterfoil_core::{Encode, Rejection};
 
@@ -425,28 +423,8 @@ impl Model {
         !self.access.enabled || self.access.may(self.caller, Role::Trader, Over::Account(account))
     }
 
-    fn missing_right(&self, role: Role, over: Over) -> Option<Right> {
+    pub(super) fn missing_right(&self, role: Role, over: Over) -> Option<Right> {
         (!self.access.may(self.caller, role, over)).then_some(Right { role, over })
-    }
-
-    /// Reporting a trade requires the trader role over each side on whose behalf it is reported. An operator may report
-    /// for both sides, and only an operator may set fees.
-    fn missing_for_report(&self, report: &ReportTrade) -> Option<Right> {
-        let operator = self.missing_right(Role::Operator, Over::Market(report.market));
-        let [buyer, seller] =
-            [report.buyer, report.seller].map(|id| self.missing_right(Role::Trader, Over::Account(id)));
-        match report.reporter {
-            Some(side) => if side == Side::Buy { buyer } else { seller }.or(report.fees.and(operator)),
-            None if report.fees.is_some() => operator,
-            None => operator.and(buyer.or(seller)),
-        }
-    }
-
-    /// Ending a report or a trade requires the operator role over its market. The denial names the role over everything
-    /// instead, so that it does not reveal the market.
-    fn missing_for_trade(&self, terms: Option<TradeTerms>) -> Option<Right> {
-        let missing = self.missing_right(Role::Operator, terms.map_or(Over::Everything, |it| Over::Market(it.market)));
-        missing.map(|right| Right { over: Over::Everything, ..right })
     }
 
     fn missing_for_name(&self, role: Role, name: &AccountName) -> Option<Right> {

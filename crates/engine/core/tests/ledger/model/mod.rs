@@ -51,6 +51,7 @@ mod resolution;
 mod settings;
 mod stops;
 mod supply;
+mod trade_access;
 mod trading;
 mod transactions;
 mod transfers;
