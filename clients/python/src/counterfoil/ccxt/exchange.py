@@ -12,6 +12,7 @@ import ccxt
 from .. import messages as m
 from ..client import Client
 from ..commands import UNSET
+from ..fields import OMITTED
 from ..nodes import DEFAULT_ENDPOINTS
 from ..options import Options
 from .errors import translated
@@ -196,11 +197,11 @@ class Counterfoil(ccxt.Exchange):  # type: ignore[misc]
         }
         return dict(self.safe_balance({**by_code, "info": balances}))
 
-    def _quantity(self, symbol: str, amount: Number | None) -> Decimal | int:
-        return 0 if amount is None else Decimal(self.amount_to_precision(symbol, amount))
+    def _quantity(self, symbol: str, amount: Number | None) -> Decimal:
+        return OMITTED if amount is None else Decimal(self.amount_to_precision(symbol, amount))
 
-    def _price(self, symbol: str, price: Number | None) -> Decimal | int:
-        return 0 if price is None else Decimal(self.price_to_precision(symbol, price))
+    def _price(self, symbol: str, price: Number | None) -> Decimal:
+        return OMITTED if price is None else Decimal(self.price_to_precision(symbol, price))
 
     def _pricing(self, symbol: str, kind: str, price: Number | None) -> dict[str, Any]:
         """Returns the field of `NewOrder` that limits its price."""
