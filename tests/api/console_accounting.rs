@@ -108,9 +108,9 @@ async fn pages_show_names_balances_holds_and_transactions() {
     let unnamed = links(&page(&web, "/accounts?view=unnamed").await);
     assert!(unnamed.contains(&format!("/accounts/{ANN}")) && !unnamed.contains(&format!("/accounts/{BANK}")));
 
-    shows(&web, "/accounts/bank", &["asset, debit balances", "owner owner-500", "USD 100.00 0.00 100.00"]).await;
+    shows(&web, "/accounts/bank", &["asset, debit balances", "owner owner-500", "USD 100.00 0.00 0.00 100.00"]).await;
     shows(&web, "/accounts/shops%3Ahotel", &["hold-1 from wallets:cy 20.00 USD 10.00 USD Deposit"]).await;
-    let expected = ["USD 58.50 20.00 78.50", "hold-1 to shops:hotel", "shops:bakery transaction sale-1"];
+    let expected = ["USD 58.50 0.00 20.00 78.50", "hold-1 to shops:hotel", "shops:bakery transaction sale-1"];
     let wallet = shows(&web, &format!("/accounts/{WALLET}"), &expected).await;
     let hold = link(&wallet, "/transactions/").expect("a link to the hold");
     let legs = "1 wallets:cy shops:hotel USD 10.00 20.00 1.00";

@@ -282,7 +282,9 @@ async fn balances_can_be_queried_at_any_past_sequence() {
         let now = node.queries().list_balances(query).await.expect("the query succeeds").into_inner();
         let sequence = now.position.expect("a position").sequence;
         assert!(sequence >= result.position.expect("a position").sequence);
-        known.push((sequence, now.balances));
+        // Only a current balance has its incoming holds, and so the amounts on its normal side.
+        let balances = now.balances.into_iter().map(|balance| pb::Balance { normal: None, ..balance });
+        known.push((sequence, balances.collect::<Vec<_>>()));
     }
     for (at_sequence, balances) in known {
         let query = pb::ListBalancesRequest { account_id: ANN, at_sequence, consistency: None, page: None, at_time: 0 };

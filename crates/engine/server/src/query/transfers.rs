@@ -375,6 +375,7 @@ mod tests {
     use crate::query::walk::all_pages;
     use crate::test_venue::{QUOTE, SECOND, Venue};
     use counterfoil_core::command::Proposal;
+    use counterfoil_core::event::Outcome;
     use counterfoil_proto::convert::command::command;
     use pb::command::Body;
 
@@ -488,6 +489,15 @@ mod tests {
         let post = pb::PostPending { transfer_id: id_bytes(HELD), amount: 50, full_amount: false };
         let posted = send(&mut venue, CommandId(1_006), Body::PostPending(post));
         assert_eq!(entered(&venue, HELD).await, None);
+        // The id stays in use for another window after the transfer's end.
+        let retry = command(&pb::Command { id: id_bytes(HELD), linked: false, body: Some(pay(50, true)) });
+        let effects = venue.store.apply(&Proposal::new(venue.now, vec![retry.expect("valid")]));
+        assert_eq!(effects.outcomes, [Outcome::IdReused { sequence: Sequence(0) }]);
+        venue.store.add_volume();
+        let horizon = venue.store.ledger().volumes()[1].last;
+        venue.now.0 += 2 * 86_400 * SECOND;
+        send(&mut venue, CommandId(1_007), pay(1, false));
+        venue.store.prune(horizon);
         let again = send(&mut venue, HELD, pay(60, true));
         let (first, second) = (listed(&venue, posted).await, listed(&venue, again).await);
         assert_eq!((first.sequence, first.state(), first.posted_amount), (held.0, pb::TransferState::Posted, 50));

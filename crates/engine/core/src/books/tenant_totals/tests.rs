@@ -1,3 +1,5 @@
+//! Tests of books that have more accounts than a check adds up one by one.
+
 use crate::command::{AccountDescription, Body, CreateAccount, SetAccountState};
 use crate::fixture::{ANN, Exchange, ISSUER, USD, pending, transfer};
 use crate::rejection::Rejection;
@@ -21,6 +23,7 @@ fn open(exchange: &mut Exchange, account: AccountId, text: &str, kind: AccountTy
 /// Returns books that have 1,000 from outside, and whose local bank has funded every wallet.
 fn large_tenant() -> Exchange {
     let mut exchange = Exchange::new();
+    exchange.raise();
     open(&mut exchange, BANK, "club:bank", AccountType::Asset);
     open(&mut exchange, FLOAT, "club:float", AccountType::Liability);
     exchange.ledger.make_local(BANK, &vec![name("club")]);
