@@ -101,6 +101,7 @@ impl Coverage {
                 },
                 Outcome::Duplicate { .. } => self.situations.insert("retry"),
                 Outcome::IdReused { .. } => self.situations.insert("reused id"),
+                Outcome::Previewed { .. } => self.situations.insert("preview"),
             };
         }
         for record in records {

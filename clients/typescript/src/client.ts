@@ -59,6 +59,13 @@ export class Client {
     }
   }
 
+  /** Returns the result that a command on a transfer or a transaction would have now. A rejection is not thrown. */
+  async preview(input: CommandInput, options: CallOptions = {}): Promise<CommandResult> {
+    const { result } = await this.call("Preview", { command: withId(input) }, options);
+    if (!result) throw new Error("the response has no result");
+    return result;
+  }
+
   /** Executes up to 8,190 commands in order, and returns their results, including rejections. */
   async submit(input: readonly CommandInput[], options: CallOptions = {}): Promise<CommandResult[]> {
     const commands = input.map(withId);

@@ -1,4 +1,4 @@
-//! Ordered sources, fees from a hold's proceeds, and balances on the normal side.
+//! Ordered sources, fees from a hold's proceeds, balances on the normal side, and previews.
 
 use counterfoil::proto::v1 as pb;
 use counterfoil_rng::Rng;
@@ -6,7 +6,7 @@ use pb::command::Body;
 use tonic::Code;
 
 use super::{capture, hold, open, opening, payment};
-use crate::api::node::{TestCluster, TestNode, USD, command};
+use crate::api::node::{TestCluster, TestNode, USD, command, set_up};
 use crate::support::books::{keyed, leg};
 
 /// Returns legs that pay `amount` to the shop from these accounts, in order.
@@ -79,7 +79,8 @@ async fn ordered_sources_move_the_whole_amount_or_nothing_and_a_refund_returns_t
 async fn a_leg_with_contradictory_terms_is_refused() {
     let cluster = TestCluster::exchange().await;
     let valid = from_sources(&["gift", "wallet"], 10);
-    let changes: [(fn(&mut Vec<pb::Leg>), &str); 5] = [
+    type Change = fn(&mut Vec<pb::Leg>);
+    let changes: [(Change, &str); 5] = [
         (|legs| legs[0].up_to = false, "legs[1].takes_rest"),
         (|legs| legs[1].asset_id += 1, "legs[1].takes_rest"),
         (|legs| _ = legs.remove(0), "legs[0].takes_rest"),
@@ -116,5 +117,34 @@ async fn balances_show_holds_on_the_normal_side() {
     assert_eq!((normal(node, shop).await, account(node, shop).await.holds), ([0, 300, 0, 0], Vec::new()));
     node.accept(capture("parcel", "order", &[100, 3], "")).await;
     assert_eq!(normal(node, shop).await, [97, 200, 0, 97]);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_preview_on_any_node_has_the_result_of_the_execution_and_uses_no_key() {
+    let cluster = TestCluster::start(3).await;
+    let node = &cluster.nodes[(cluster.leader().await + 1) % 3];
+    set_up(node).await;
+    let mut accounts = Vec::new();
+    for name in ["gift", "wallet", "shop"] {
+        accounts.push(open(node, name, &[]).await);
+    }
+    let preview = async |command: &pb::Command| {
+        let response = node.commands().preview(pb::PreviewRequest { command: Some(command.clone()) }).await;
+        response.map(|response| response.into_inner().result.expect("a result"))
+    };
+    let order = |amount| keyed("order", Body::Transaction(payment(from_sources(&["gift", "wallet"], amount), "")));
+    let (before, sequence) = (posted(node, &accounts).await, node.status().await.sequence);
+    let rejected = preview(&order(2_001)).await.expect("a preview");
+    assert_eq!((rejected.rejection(), rejected.rejected_leg), (pb::Rejection::InsufficientAvailable, 2));
+    let previewed = preview(&order(1_200)).await.expect("a preview");
+    assert_eq!((previewed.position, previewed.leg_amounts.as_slice()), (None, [1_000, 200].as_slice()));
+    assert_eq!((posted(node, &accounts).await, node.status().await.sequence), (before, sequence));
+
+    let executed = node.accept(order(1_200)).await;
+    assert_eq!(pb::CommandResult { position: executed.position, time: executed.time, ..previewed }, executed);
+    assert_eq!(preview(&order(1_200)).await.expect("a preview"), pb::CommandResult { duplicate: true, ..executed });
+    let error = preview(&opening("other", &[])).await.expect_err("not a payment");
+    assert!(error.code() == Code::InvalidArgument && error.message().contains("cannot be previewed"), "{error}");
     cluster.stop().await;
 }

@@ -45,3 +45,27 @@ async fn a_payer_sees_the_position_of_the_payee_only_with_permission() {
     assert_eq!((visible.account_id, visible.position_limit), (BOB, Some(5)));
     cluster.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_preview_has_the_permissions_and_the_redaction_of_an_execution() {
+    let pki = TestPki::new();
+    let cluster = pki.with_access_control(1).await;
+    let node = cluster.only();
+    grant_all_roles(node).await;
+    set_up(node).await;
+    grant(node, "ann", pb::Role::Trader, Over::AccountId(ANN)).await;
+    let mut commands = pb::command_service_client::CommandServiceClient::new(channel(&pki, "ann", node));
+    let mut preview = async |debit, credit| {
+        let command = Some(command(Body::Transfer(transfer(debit, credit, USD, 6))));
+        let response = commands.preview(pb::PreviewRequest { command }).await;
+        response.expect("a response").into_inner().result.expect("a result")
+    };
+    let sequence = node.status().await.sequence;
+    let own = preview(ANN, BOB).await;
+    assert_eq!(own.balances.iter().map(|balance| balance.account_id).collect::<Vec<_>>(), [ANN]);
+    let denied = preview(BOB, ANN).await;
+    assert_eq!((denied.rejection(), denied.balances.len()), (pb::Rejection::NotAllowed, 0));
+    assert_eq!(denied.right_missing.and_then(|right| right.over), Some(Over::AccountId(BOB)));
+    assert_eq!(node.status().await.sequence, sequence);
+    cluster.stop().await;
+}

@@ -133,6 +133,11 @@ impl Bench {
         });
     }
 
+    /// Returns the records of the last proposal's previews.
+    pub fn previews(&self) -> &[Record] {
+        &self.effects.previews
+    }
+
     /// Returns the keys of the state records that the last proposal changed.
     pub fn changed(&self) -> &[RecordKey] {
         &self.changes

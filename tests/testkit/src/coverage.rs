@@ -186,7 +186,7 @@ impl Coverage {
     /// Counts an outcome.
     pub fn outcome(&mut self, outcome: &Outcome) {
         match outcome {
-            Outcome::Applied { .. } => {}
+            Outcome::Applied { .. } | Outcome::Previewed { .. } => {}
             Outcome::Duplicate { .. } => self.see("Duplicate"),
             Outcome::IdReused { .. } => self.see("IdReused"),
         }

@@ -155,6 +155,7 @@ impl Session {
                 }
                 Outcome::Duplicate { sequence } => ResultPosition::At(sequence.0),
                 Outcome::IdReused { sequence } => ResultPosition::Taken(sequence.0),
+                Outcome::Previewed { .. } => unreachable!("a session has no previews"),
             });
         }
         for (place, record) in records.iter().enumerate() {

@@ -68,6 +68,10 @@ class AsyncClient(AsyncCalls):
             raise CommandRejected(result)
         return result
 
+    async def preview(self, command: Command | CommandBody, *, key: str = UNSET) -> CommandResult:
+        """Returns the result that a command on a transfer or a transaction would have now. A rejection is not raised."""
+        return await self._core.preview(Command.of(command, key=key))
+
     async def submit(self, commands: Iterable[Command | CommandBody]) -> list[CommandResult]:
         """Executes up to 8,190 commands in order, each exactly once. Rejections are returned as results, not raised."""
         return await self._core.submit([Command.of(command) for command in commands])

@@ -68,6 +68,10 @@ class Client(Calls):
         """
         return background.run(self._client.execute(command, key=key))
 
+    def preview(self, command: Command | CommandBody, *, key: str = UNSET) -> CommandResult:
+        """Returns the result that a command on a transfer or a transaction would have now. A rejection is not raised."""
+        return background.run(self._client.preview(command, key=key))
+
     def submit(self, commands: Iterable[Command | CommandBody]) -> list[CommandResult]:
         """Executes up to 8,190 commands in order, each exactly once. Rejections are returned as results, not raised."""
         # A generator must run on this thread, because it may call the client.

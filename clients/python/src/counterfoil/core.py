@@ -197,6 +197,13 @@ class Core:
             response = await self.stubs.command.Submit(commands_pb2.SubmitRequest(commands=encoded))
         return await self.results(commands, encoded, response.results)
 
+    async def preview(self, command: Command) -> CommandResult:
+        """Returns the result that a command would have."""
+        encoded = await self.encode([command])
+        response = await self.stubs.command.Preview(commands_pb2.PreviewRequest(command=encoded[0]))
+        (result,) = await self.results([command], encoded, [response.result])
+        return result
+
     async def results(self, commands: Sequence[Command], encoded: Sequence[Any], results: Sequence[Any]) -> list[CommandResult]:
         """Decodes the results of `commands`, which were sent as `encoded`."""
         if len(encoded) != len(results):

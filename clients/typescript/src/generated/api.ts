@@ -851,6 +851,12 @@ export interface Leg {
   upTo: boolean;
   debitAccountId: bigint;
   creditAccountId: bigint;
+  /** Whether the amount is the part that the previous leg did not move, as for a payment from several sources in order.
+   * The previous leg must have `up_to` and the same asset, and this leg's `amount` must be 0. */
+  takesRest: boolean;
+  /** Whether a hold pays this leg from what its earlier legs credit to the debit account, as for a fee that the payee
+   * pays. The hold reserves nothing for it. It cannot be combined with `up_to` or `takes_rest`. */
+  fromProceeds: boolean;
 }
 
 /** One movement of a transaction: an amount of one asset from the debit account to the credit account. Give each account
@@ -868,6 +874,12 @@ export interface LegInput {
   upTo?: boolean;
   debitAccountId?: bigint | string;
   creditAccountId?: bigint | string;
+  /** Whether the amount is the part that the previous leg did not move, as for a payment from several sources in order.
+   * The previous leg must have `up_to` and the same asset, and this leg's `amount` must be 0. */
+  takesRest?: boolean;
+  /** Whether a hold pays this leg from what its earlier legs credit to the debit account, as for a fee that the payee
+   * pays. The hold reserves nothing for it. It cannot be combined with `up_to` or `takes_rest`. */
+  fromProceeds?: boolean;
 }
 
 /** A requirement of a transaction on one balance. At least one bound or the version must be set. The bounds are
@@ -910,7 +922,7 @@ export interface BalanceConditionInput {
  * and transfers. */
 export interface Transaction {
   /** 1 to 1,000 legs, which are applied in order. A leg can spend what an earlier leg received. A pending transaction
-   * has at most 100 legs, and a leg cannot reserve funds that an earlier leg would provide. */
+   * has at most 100 legs, and only a leg with `from_proceeds` can rely on an earlier leg. */
   legs: Leg[];
   /** A description for statements: up to 1,024 bytes, without control characters. */
   memo: string;
@@ -931,13 +943,16 @@ export interface Transaction {
   /** Whether to post even beyond the funds and limits of the accounts, as for a chargeback. Requires the controller role
    * on every account, and appears in the audit trail. Not allowed for a pending transaction. */
   force: boolean;
+  /** Whether revenue and equity accounts may go below zero in a currency, as in a reversal. It has an effect only if the
+   * caller may create money, or keeps the books to which the account is local. Not allowed for a pending transaction. */
+  allowDeficit: boolean;
 }
 
 /** Applies several legs atomically. The command id becomes the transaction id. It must be unique among both transactions
  * and transfers. */
 export interface TransactionInput {
   /** 1 to 1,000 legs, which are applied in order. A leg can spend what an earlier leg received. A pending transaction
-   * has at most 100 legs, and a leg cannot reserve funds that an earlier leg would provide. */
+   * has at most 100 legs, and only a leg with `from_proceeds` can rely on an earlier leg. */
   legs?: ReadonlyArray<LegInput>;
   /** A description for statements: up to 1,024 bytes, without control characters. */
   memo?: string;
@@ -958,6 +973,9 @@ export interface TransactionInput {
   /** Whether to post even beyond the funds and limits of the accounts, as for a chargeback. Requires the controller role
    * on every account, and appears in the audit trail. Not allowed for a pending transaction. */
   force?: boolean;
+  /** Whether revenue and equity accounts may go below zero in a currency, as in a reversal. It has an effect only if the
+   * caller may create money, or keeps the books to which the account is local. Not allowed for a pending transaction. */
+  allowDeficit?: boolean;
 }
 
 /** Posts (captures) all or part of a pending transaction. */
@@ -1078,6 +1096,28 @@ export interface ClosePeriodInput {
   reopen?: boolean;
 }
 
+/** Marks an earlier transaction or transfer as a closing entry, or as an ordinary one. Income statements omit a closing
+ * entry and its reversals, if it posts only to revenue, expense and equity accounts. The newest mark applies, and
+ * overrides the metadata `entry`. A mark changes no balance, so the entry may be in a closed period. */
+export interface MarkClosingEntry {
+  /** The id of the transaction or transfer, which must be within the key window. A reversal has no mark of its own. */
+  entryId: string;
+  /** Whether to mark the entry as ordinary instead, so that income statements count it. */
+  ordinary: boolean;
+}
+
+/** Marks an earlier transaction or transfer as a closing entry, or as an ordinary one. Income statements omit a closing
+ * entry and its reversals, if it posts only to revenue, expense and equity accounts. The newest mark applies, and
+ * overrides the metadata `entry`. A mark changes no balance, so the entry may be in a closed period. */
+export interface MarkClosingEntryInput {
+  /** The id of the transaction or transfer, which must be within the key window. A reversal has no mark of its own. */
+  entryId?: string;
+  /** A text key, instead of `entryId`. */
+  entryKey?: string;
+  /** Whether to mark the entry as ordinary instead, so that income statements count it. */
+  ordinary?: boolean;
+}
+
 /** Grants or revokes a role over every account whose name is, or is below, a prefix. This includes accounts that are
  * created or named later. */
 export interface SetPrefixRole {
@@ -1131,6 +1171,10 @@ export interface LegChanged {
   expiresAt: bigint;
   /** Whether the command was allowed to exceed the limits of the accounts. */
   forced: boolean;
+  /** Whether the leg left a revenue or equity account below zero, because the command allowed a deficit. */
+  inDeficit: boolean;
+  /** Whether this is a leg of a hold that reserves nothing, because earlier legs fund it. */
+  fromProceeds: boolean;
 }
 
 /** The transaction in this record reversed an earlier transaction. There is one such event for each leg, and its fields
@@ -1156,6 +1200,15 @@ export interface Annotations {
   metadata: MetadataEntry[];
   /** Empty if the command gave no date. */
   effectiveDate: string;
+}
+
+/** A transaction or transfer was marked as a closing entry, or as an ordinary one. */
+export interface ClosingEntryMarked {
+  entryId: string;
+  /** The entry's first event, which identifies it even if its id is used again. */
+  entrySequence: bigint;
+  /** Whether the entry was marked as ordinary. */
+  ordinary: boolean;
 }
 
 /** The closing date changed. */
@@ -1240,6 +1293,22 @@ export interface Balance {
   mayIssue?: boolean;
   /** The highest balance that the account may reach. */
   balanceMax?: bigint;
+  /** The amounts on the account's normal side, with those of incoming holds. Unset for a past balance. */
+  normal?: NormalBalance;
+}
+
+/** A balance on its account's normal side: debits minus credits for asset and expense accounts, and credits minus debits for
+ * all others. */
+export interface NormalBalance {
+  assetId: number;
+  /** The settled amount. */
+  posted: bigint;
+  /** The amount that holds will add. */
+  pendingIn: bigint;
+  /** The amount that holds and other reservations will take. */
+  pendingOut: bigint;
+  /** `posted` minus `pending_out` and blocked stock. */
+  available: bigint;
 }
 
 /** One signed change to a balance, and the resulting balance. */
@@ -4095,6 +4164,15 @@ export interface ExecuteResponse {
   result?: CommandResult;
 }
 
+export interface PreviewRequestInput {
+  command?: CommandInput;
+}
+
+export interface PreviewResponse {
+  /** The result has no position, unless the command is a duplicate. */
+  result?: CommandResult;
+}
+
 export interface SubmitRequestInput {
   commands?: ReadonlyArray<CommandInput>;
 }
@@ -4255,6 +4333,7 @@ export interface Command {
   massQuote?: MassQuote;
   setQuoteProtection?: SetQuoteProtection;
   setRateLimits?: SetRateLimits;
+  markClosingEntry?: MarkClosingEntry;
 }
 
 /** A command and its idempotency key. */
@@ -4374,6 +4453,7 @@ export interface CommandInput {
   massQuote?: MassQuoteInput;
   setQuoteProtection?: SetQuoteProtectionInput;
   setRateLimits?: SetRateLimitsInput;
+  markClosingEntry?: MarkClosingEntryInput;
 }
 
 /** Sets the key window: the minimum time for which the ledger remembers a command's id. An id is forgotten only after
@@ -4445,6 +4525,8 @@ export interface SetAccountState {
   accountId: bigint;
   /** Freezing one side while the other is frozen freezes both. The event has the resulting state. */
   state?: AccountState;
+  /** Lifts the freeze that `state` names, and keeps a freeze of the other side. It is never set in an event. */
+  lift: boolean;
 }
 
 /** Freezes, unfreezes or closes an account. */
@@ -4452,9 +4534,46 @@ export interface SetAccountStateInput {
   accountId?: bigint | string;
   /** Freezing one side while the other is frozen freezes both. The event has the resulting state. */
   state?: Short<AccountState, "ACCOUNT_STATE_">;
+  /** Lifts the freeze that `state` names, and keeps a freeze of the other side. It is never set in an event. */
+  lift?: boolean;
 }
 
-/** Sets an account's credit limit for one asset, and whether the account may receive the asset. */
+/** The settings that a command sets to zero or false, which removes a limit. Protobuf does not distinguish those values
+ * from an omitted field. A command that has this message, even an empty one, keeps every other setting that is zero or
+ * false in the request. At API level 5, an omitted message counts as an empty one. */
+export interface ClearedSettings {
+  /** For SetAccountAsset. */
+  allowed: boolean;
+  creditLimit: boolean;
+  /** For SetTradingLimits. */
+  orderMax: boolean;
+  openMax: boolean;
+  positionMax: boolean;
+  /** For SetPriceBands. */
+  staticBand: boolean;
+  dynamicBand: boolean;
+  auctionSeconds: boolean;
+}
+
+/** The settings that a command sets to zero or false, which removes a limit. Protobuf does not distinguish those values
+ * from an omitted field. A command that has this message, even an empty one, keeps every other setting that is zero or
+ * false in the request. At API level 5, an omitted message counts as an empty one. */
+export interface ClearedSettingsInput {
+  /** For SetAccountAsset. */
+  allowed?: boolean;
+  creditLimit?: boolean;
+  /** For SetTradingLimits. */
+  orderMax?: boolean;
+  openMax?: boolean;
+  positionMax?: boolean;
+  /** For SetPriceBands. */
+  staticBand?: boolean;
+  dynamicBand?: boolean;
+  auctionSeconds?: boolean;
+}
+
+/** Sets an account's credit limit for one asset, and whether the account may receive the asset. At API level 5, an
+ * omitted setting keeps its value. The event has the resulting `allowed` and `credit_limit`. */
 export interface SetAccountAsset {
   accountId: bigint;
   assetId: number;
@@ -4469,11 +4588,15 @@ export interface SetAccountAsset {
   /** The highest balance that the account may reach, as credits minus debits. 0 keeps an asset account from being
    * overdrawn. Open orders and holds that would credit the account count. */
   balanceMax?: bigint;
-  /** Removes `may_issue` and `balance_max` if they are omitted. By default, they are kept. */
+  /** Removes `may_issue` and `balance_max` if they are omitted. By default, they are kept. Without `clear`, it also resets
+   * an omitted `allowed` and `credit_limit` at API level 5. */
   resetOmitted: boolean;
+  /** The settings to set to zero or false. It is never set in an event. */
+  clear?: ClearedSettings;
 }
 
-/** Sets an account's credit limit for one asset, and whether the account may receive the asset. */
+/** Sets an account's credit limit for one asset, and whether the account may receive the asset. At API level 5, an
+ * omitted setting keeps its value. The event has the resulting `allowed` and `credit_limit`. */
 export interface SetAccountAssetInput {
   accountId?: bigint | string;
   assetId?: number | string;
@@ -4488,8 +4611,11 @@ export interface SetAccountAssetInput {
   /** The highest balance that the account may reach, as credits minus debits. 0 keeps an asset account from being
    * overdrawn. Open orders and holds that would credit the account count. */
   balanceMax?: bigint;
-  /** Removes `may_issue` and `balance_max` if they are omitted. By default, they are kept. */
+  /** Removes `may_issue` and `balance_max` if they are omitted. By default, they are kept. Without `clear`, it also resets
+   * an omitted `allowed` and `credit_limit` at API level 5. */
   resetOmitted?: boolean;
+  /** The settings to set to zero or false. It is never set in an event. */
+  clear?: ClearedSettingsInput;
 }
 
 /** Creates a market. */
@@ -4635,15 +4761,21 @@ export interface PhaseChangeInput {
 /** Sets a market's price bands, which limit how far from a reference price an order may trade. */
 export interface SetPriceBands {
   marketId: number;
-  /** The new price bands. Leave unset to remove them. */
+  /** The new price bands. At API level 5, an omitted setting keeps its value, and below it the setting is removed. The
+   * event has the resulting bands. */
   bands?: PriceBands;
+  /** The settings to remove. It is never set in an event. */
+  clear?: ClearedSettings;
 }
 
 /** Sets a market's price bands, which limit how far from a reference price an order may trade. */
 export interface SetPriceBandsInput {
   marketId?: number | string;
-  /** The new price bands. Leave unset to remove them. */
+  /** The new price bands. At API level 5, an omitted setting keeps its value, and below it the setting is removed. The
+   * event has the resulting bands. */
   bands?: PriceBandsInput;
+  /** The settings to remove. It is never set in an event. */
+  clear?: ClearedSettingsInput;
 }
 
 /** Limits on how far from a reference price an order may trade. If an order would trade outside a band, either its
@@ -4674,16 +4806,22 @@ export interface PriceBandsInput {
 export interface SetTradingLimits {
   accountId: bigint;
   assetId: number;
-  /** The new limits. Leave unset to remove them. */
+  /** The new limits. At API level 5, an omitted limit keeps its value, and below it the limit is removed. The event has
+   * the resulting limits. */
   limits?: TradingLimits;
+  /** The limits to remove. It is never set in an event. */
+  clear?: ClearedSettings;
 }
 
 /** Sets an account's trading limits for one asset. */
 export interface SetTradingLimitsInput {
   accountId?: bigint | string;
   assetId?: number | string;
-  /** The new limits. Leave unset to remove them. */
+  /** The new limits. At API level 5, an omitted limit keeps its value, and below it the limit is removed. The event has
+   * the resulting limits. */
   limits?: TradingLimitsInput;
+  /** The limits to remove. It is never set in an event. */
+  clear?: ClearedSettingsInput;
 }
 
 /** An account's trading limits for one asset. They are checked when an order is entered or increased. 0 means no limit. */
@@ -4752,8 +4890,10 @@ export interface TransferInput {
 export interface PostPending {
   /** The pending transfer's id. */
   transferId: string;
-  /** The amount to settle; 0 settles the full amount. The rest of the reservation is released. */
+  /** The amount to settle. The rest of the reservation is released. Below API level 5, 0 settles the full amount. */
   amount: bigint;
+  /** Settles the full amount, in place of `amount`. JSON and the Python client set it if `amount` is omitted. */
+  fullAmount: boolean;
 }
 
 /** Settles a pending transfer. */
@@ -4762,8 +4902,10 @@ export interface PostPendingInput {
   transferId?: string;
   /** A text key, instead of `transferId`. */
   transferKey?: string;
-  /** The amount to settle; 0 settles the full amount. The rest of the reservation is released. */
+  /** The amount to settle. The rest of the reservation is released. Below API level 5, 0 settles the full amount. */
   amount?: bigint;
+  /** Settles the full amount, in place of `amount`. JSON and the Python client set it if `amount` is omitted. */
+  fullAmount?: boolean;
 }
 
 /** Voids a pending transfer and releases its reservation. */
@@ -5417,6 +5559,7 @@ export interface Event {
   quoteProtectionSet?: SetQuoteProtection;
   quoteProtectionTriggered?: QuoteProtectionTriggered;
   rateLimitsSet?: SetRateLimits;
+  closingEntryMarked?: ClosingEntryMarked;
 }
 
 /** A transfer settled or, if it is pending, reserved its amount. */
@@ -5869,6 +6012,8 @@ export interface GetAccountResponse {
   position?: Position;
   /** The account's trading limits by asset. Assets without limits are omitted. */
   tradingLimits: SetTradingLimits[];
+  /** The amounts that are held for the account in assets of which it has no balance yet. */
+  expected: NormalBalance[];
 }
 
 export interface ListAccountsRequestInput {
@@ -6448,11 +6593,17 @@ export interface GetTrialBalanceRequestInput {
   /** Includes only the entries from this day on, so that each row is the net change in a period. */
   fromDate?: string;
   /** Includes only revenue and expense accounts. The net income in each asset is its total credit minus its total debit.
-   * Closing entries do not count: those that empty such accounts into equity, or that have the metadata `entry=closing-entry`. */
+   * Closing entries and their reversals do not count. The metadata `entry=closing-entry` or MarkClosingEntry marks them. */
   incomeStatement?: boolean;
   /** Adds the value of stock, if the caller may read everything. Its rows have no account number, and are named after
    * the plant's id and a ValueAccount, such as "stock:1:inventory". */
   includeStockValue?: boolean;
+  /** Whether an income statement also omits each unmarked entry that empties revenue and expense accounts into equity. This
+   * can mistake a correction for a closing entry. Always true below API level 5. */
+  inferClosingEntries?: boolean;
+  /** Whether an income statement counts all closing entries, and so shows the amounts that are not yet closed. It takes
+   * precedence over `infer_closing_entries`. */
+  includeClosingEntries?: boolean;
 }
 
 /** The net balance of an account or a group of accounts in one asset. At most one of `debit` and `credit` is not zero. */
@@ -6485,6 +6636,9 @@ export interface GetTrialBalanceResponse {
   nextPageToken: string;
   /** The sequence that the report reflects. */
   position?: Position;
+  /** The first events of the unmarked entries that `infer_closing_entries` has omitted, up to 100. Returned with the first
+   * page only. */
+  inferredClosingEntries: bigint[];
 }
 
 export interface RunBackupRequestInput {
@@ -7379,6 +7533,54 @@ export interface ListPositionsResponse {
   /** The positions, in asset or market id order. */
   positions: MarketPosition[];
   position?: Position;
+}
+
+export interface GetProfitRequestInput {
+  accountId?: bigint | string;
+  /** The asset in which all values are reported. */
+  currencyAssetId?: number | string;
+  /** The start of the period (inclusive), in nanoseconds since the Unix epoch. It must not precede the cluster's upgrade to
+   * feature level 5; 0 means the earliest possible time. */
+  fromTime?: bigint | Date | string;
+  /** The period's end time (exclusive); 0 means now. The account can have at most 1,000,000 postings in the period. */
+  untilTime?: bigint | Date | string;
+  consistency?: ConsistencyInput;
+}
+
+export interface GetProfitResponse {
+  /** The assets that the account held or moved in the period, in id order. */
+  assets: AssetProfit[];
+  /** The sum over all assets; unset if one of them has no `profit`. */
+  total?: Profit;
+  /** The start of the period: the request's, or the time of the upgrade to feature level 5; 0 if it covers the whole history. */
+  fromTime: bigint;
+  position?: Position;
+}
+
+/** An account's result in one asset. */
+export interface AssetProfit {
+  assetId: number;
+  openingQuantity: bigint;
+  closingQuantity: bigint;
+  /** Unset if no markets gave a rate between the asset and the currency at a time that required one. */
+  profit?: Profit;
+}
+
+/** The values of a period. Each amount is converted at the marks of its own time. */
+export interface Profit {
+  currencyAssetId: number;
+  openingValue: bigint;
+  /** The value that came in, minus the value that went out, other than through the account's trades. */
+  transferred: bigint;
+  /** The value that trades moved into the asset, including `fees`. It is 0 in the total. */
+  traded: bigint;
+  closingValue: bigint;
+  /** The fees paid, minus rebates, in the markets that have this base asset. */
+  fees: bigint;
+  /** The profit after fees: `closing_value` - `opening_value` - `transferred` - `traded`. */
+  net: bigint;
+  /** An amount precedes the first price of an asset, and is converted at that price. */
+  usesFirstPrice: boolean;
 }
 
 export interface GetTradeRequestInput {
@@ -8382,11 +8584,33 @@ export interface RefundTransferRequestInput {
   transferId?: string;
   /** A text key, instead of `transferId`. */
   transferKey?: string;
-  /** The amount to return; 0 means the full posted amount. */
+  /** The amount to return. Below API level 5, 0 means the full posted amount. */
   amount?: bigint;
+  /** Returns the full posted amount, in place of `amount`. JSON and the Python client set it if `amount` is omitted. */
+  fullAmount?: boolean;
 }
 
 export interface RefundTransferResponse {
+  result?: CommandResult;
+}
+
+export interface CloseIncomeRequestInput {
+  /** The idempotency key, as in Command. It is also the id of the last transaction. */
+  id?: string;
+  /** A text key, instead of `id`. */
+  key?: string;
+  /** Required. The revenue and expense accounts at or below this name are closed, as far as the caller may read them. */
+  namePrefix?: string;
+  /** Required. The balances through this effective date are closed, and the closing entries have this date. */
+  throughDate?: string;
+  /** The equity account that receives the net income. A loss may take it below zero. */
+  equityAccountId?: bigint | string;
+}
+
+/** Each currency is closed by one transaction for every 1,000 accounts. Other assets are not closed. */
+export interface CloseIncomeResponse {
+  /** The result of the last transaction, or of the first rejected one. Earlier transactions remain, and a request with a
+   * new id closes the rest. Unset if there was nothing to close; the id then stays unused. */
   result?: CommandResult;
 }
 
@@ -9018,6 +9242,9 @@ export interface Calls {
   Execute: { request: ExecuteRequestInput; response: ExecuteResponse };
   /** Executes up to 8,190 commands in order and returns one result for each. */
   Submit: { request: SubmitRequestInput; response: SubmitResponse };
+  /** Returns the result that a command on a transfer or a transaction would have now. It changes no balance and does not use
+   * the command's id, but it is ordered with other commands through the log. Requires feature level 5. */
+  Preview: { request: PreviewRequestInput; response: PreviewResponse };
   /** Returns the ledger's timelines, and how much of a reader's history is part of it. Call it before resuming from a
    * stored position. The read is linearizable. */
   GetAncestry: { request: GetAncestryRequestInput; response: GetAncestryResponse };
@@ -9114,6 +9341,8 @@ export interface Calls {
   ListFills: { request: ListFillsRequestInput; response: ListFillsResponse };
   /** Returns an account's position and its profit and loss in each market, now or at a past time. */
   ListPositions: { request: ListPositionsRequestInput; response: ListPositionsResponse };
+  /** Returns an account's profit and loss in a period, in a currency that the caller chooses. */
+  GetProfit: { request: GetProfitRequestInput; response: GetProfitResponse };
   /** Returns a settled trade of any kind, and whether it was cancelled or corrected. */
   GetTrade: { request: GetTradeRequestInput; response: GetTradeResponse };
   /** Returns a trade report in any state. */
@@ -9165,6 +9394,8 @@ export interface Calls {
   RepriceOrder: { request: RepriceOrderRequestInput; response: RepriceOrderResponse };
   /** Reverses a transfer, in full or in part, given only its id. */
   RefundTransfer: { request: RefundTransferRequestInput; response: RefundTransferResponse };
+  /** Moves the balances of revenue and expense accounts to an equity account, as closing entries. */
+  CloseIncome: { request: CloseIncomeRequestInput; response: CloseIncomeResponse };
   /** Returns a plant with its calendar and work centres. */
   GetPlant: { request: GetPlantRequestInput; response: GetPlantResponse };
   /** Lists the plants. */

@@ -177,6 +177,15 @@ impl Client {
         result.ok_or_else(|| ClientError::Protocol("the response has no result".to_owned()))
     }
 
+    /// Returns the result that a command on a transfer or a transaction would have now, without executing it.
+    ///
+    /// # Errors
+    /// Same as [`Self::execute`].
+    pub async fn preview(&self, command: api::Command) -> Result<api::CommandResult, ClientError> {
+        let result = self.call(&api::PreviewRequest { command: Some(command) }).await?.result;
+        result.ok_or_else(|| ClientError::Protocol("the response has no result".to_owned()))
+    }
+
     /// Executes a batch of commands, each exactly once.
     ///
     /// # Errors

@@ -327,11 +327,27 @@ impl Body {
     pub const fn is_linkable(&self) -> bool {
         matches!(self, Self::Transfer(_) | Self::PostPending(_) | Self::VoidPending(_) | Self::ReverseTransfer(_))
     }
+
+    /// Returns whether this is a command on a transfer or a transaction. Only these can be rolled back, and so previewed.
+    #[must_use]
+    pub const fn is_payment(&self) -> bool {
+        self.is_linkable()
+            || matches!(
+                self,
+                Self::Transaction(_)
+                    | Self::PostTransaction(_)
+                    | Self::IncreaseTransaction(_)
+                    | Self::VoidTransaction(_)
+                    | Self::ReverseTransaction(_)
+            )
+    }
 }
 
 impl Command {
     /// The feature level of [`Annotations::request_hash`].
     pub const REQUEST_HASH_SINCE: u32 = 4;
+    /// The feature level of [`Annotations::is_preview`].
+    pub const PREVIEW_SINCE: u32 = 5;
 
     /// Creates a command that is not linked and has no annotations.
     #[must_use]
@@ -356,6 +372,7 @@ impl Command {
         let level = self.body.since();
         match &self.annotations {
             None => level,
+            Some(annotations) if annotations.is_preview => level.max(Self::PREVIEW_SINCE),
             Some(annotations) if annotations.kept != 0 => level.max(Setting::KEPT_SINCE),
             Some(annotations) if annotations.request_hash.is_some() => level.max(Self::REQUEST_HASH_SINCE),
             Some(_) => level.max(3),
@@ -412,6 +429,22 @@ impl Command {
         let annotations = self.annotations.get_or_insert_default();
         annotations.request_hash = Some(fingerprint);
         annotations.owner = Some(owner);
+    }
+
+    /// Makes the ledger report what the command would do, instead of doing it. The fingerprint does not change, so the
+    /// preview of a retry is recognised as a duplicate.
+    pub fn make_preview(&mut self) {
+        let fingerprint = self.fingerprint();
+        let annotations = self.annotations.get_or_insert_default();
+        annotations.request_hash = Some(fingerprint);
+        annotations.is_preview = true;
+    }
+
+    /// Returns whether the command is only [previewed](Self::make_preview).
+    #[must_use]
+    #[inline]
+    pub fn is_preview(&self) -> bool {
+        self.annotations.as_ref().is_some_and(|annotations| annotations.is_preview)
     }
 
     /// The offsets do not count, because a retry may reach a leader that has another time zone database.

@@ -166,7 +166,8 @@ pub fn session_batch(
     let mut builder = BatchBuilder::new(caller, now, count);
     for (index, command) in wire.into_iter().enumerate() {
         let lease = terms.leases.get(index).copied().flatten();
-        let additions = Additions { request_hash: None, owner: terms.owner, lease, holds_lease: terms.holds_leases };
+        let additions =
+            Additions { owner: terms.owner, lease, holds_lease: terms.holds_leases, ..Additions::default() };
         builder.admit(command, Position::InList { index, is_last: index + 1 == count }, additions)?;
     }
     Ok(builder.finish(charge))
@@ -182,10 +183,32 @@ pub fn single(
     caller: &Caller,
     now: impl Fn() -> Option<Timestamp>,
 ) -> Result<(Batch, RequestMeta), ApiError> {
+    only_command(wire, Additions { request_hash, ..Additions::default() }, caller, now)
+}
+
+/// Validates the command of a `Preview` request.
+///
+/// # Errors
+/// Same as [`batch`].
+pub fn preview(
+    wire: Option<pb::Command>,
+    caller: &Caller,
+    now: impl Fn() -> Option<Timestamp>,
+) -> Result<(Batch, RequestMeta), ApiError> {
+    only_command(wire, Additions { is_preview: true, ..Additions::default() }, caller, now)
+}
+
+#[inline]
+fn only_command(
+    wire: Option<pb::Command>,
+    additions: Additions,
+    caller: &Caller,
+    now: impl Fn() -> Option<Timestamp>,
+) -> Result<(Batch, RequestMeta), ApiError> {
     let wire = wire.ok_or_else(|| Invalid::missing("command"))?;
     let charge = Charge::of(std::slice::from_ref(&wire), caller);
     let mut builder = BatchBuilder::new(caller, now, 1);
-    builder.admit(wire, Position::Only, Additions { request_hash, ..Additions::default() })?;
+    builder.admit(wire, Position::Only, additions)?;
     // A batch is charged before its commands are validated, but a single command only if it is valid.
     charge.take(caller)?;
     Ok(builder.finish(charge))
@@ -221,6 +244,8 @@ struct Additions {
     lease: Option<LeaseId>,
     /// See [`SessionTerms::holds_leases`].
     holds_lease: bool,
+    /// Whether the command is only previewed.
+    is_preview: bool,
 }
 
 /// Collects the commands of one request.
@@ -279,6 +304,10 @@ impl<'a, N: Fn() -> Option<Timestamp>> BatchBuilder<'a, N> {
         if self.level >= ALL_KEYS_STORED_SINCE || additions.owner.is_some() {
             store_id_as_key(&mut command, &wire.id);
         }
+        if additions.is_preview {
+            check_previewable(&command).map_err(locate)?;
+            command.make_preview();
+        }
         check(&command, self.level, caller)?;
         if let Some(lease) = additions.lease {
             command.join_lease(lease);
@@ -312,6 +341,13 @@ fn check_link(command: &Command, position: Position, is_in_chain: bool) -> Resul
         Position::Only => "must not be set: there is no next command",
     };
     Err(Invalid::not_allowed("linked", message))
+}
+
+fn check_previewable(command: &Command) -> Result<(), Invalid> {
+    if command.body.is_payment() {
+        return Ok(());
+    }
+    Err(Invalid::not_allowed("body", "cannot be previewed: only commands on transfers and transactions can"))
 }
 
 /// Converts a command. `now` returns cluster time, and `locate` adds the command's path to an error.

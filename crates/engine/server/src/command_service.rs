@@ -1,10 +1,10 @@
-//! `CommandService`: the RPCs for a single command, a batch and a pipelined session.
+//! `CommandService`: the RPCs for a single command, a preview, a batch and a pipelined session.
 
 use std::sync::Arc;
 
 use futures::{FutureExt as _, StreamExt as _};
 use tokio::sync::Notify;
-use tonic::{Request, Response, Status, Streaming};
+use tonic::{Code, Request, Response, Status, Streaming};
 
 use crate::admission::StreamPermit;
 use crate::auth::authenticate::Caller;
@@ -17,6 +17,7 @@ use crate::field_check::{SessionFieldCheck, check_fields, known};
 use crate::forward::{Client, Forwarder};
 use crate::session::Session;
 use crate::stream::ResponseStream;
+use counterfoil_core::Command;
 use counterfoil_proto::rpc::Incoming;
 use counterfoil_proto::{Encoded, v1 as pb};
 
@@ -29,6 +30,32 @@ impl pb::command_service_server::CommandService for Commands {
         let time = self.time_left(&request);
         let message = known(request.into_inner(), &caller, &self.freshness).await?;
         self.execute_on_leader(message, &caller, forwarded, time).await
+    }
+
+    async fn preview(&self, request: Request<Incoming<pb::PreviewRequest>>) -> RpcResult<pb::PreviewResponse> {
+        let (caller, forwarded) = (Caller::of(&request)?, Forwarder::is_forwarded(&request));
+        let mut retries = self.forwarder.retries(self.time_left(&request));
+        let message = known(request.into_inner(), &caller, &self.freshness).await?;
+        loop {
+            let answer = if forwarded || self.forwarder.leads() {
+                self.preview_here(message.clone(), &caller).await
+            } else {
+                check_fields(message.command.as_slice(), &caller, &self.freshness).await?;
+                let call = async |mut client: Client, request| client.preview(request).await;
+                match self.forwarder.call(message.clone(), &caller, retries.left(), call).await {
+                    // An older leader does not have this RPC.
+                    Err(error) if error.code() == Code::Unimplemented => {
+                        let level = caller.access_policy().level;
+                        Err(ApiError::LevelTooLow { needed: Command::PREVIEW_SINCE, level }.into())
+                    }
+                    answer => answer.map(|answer| answer.map(Encoded::from)),
+                }
+            };
+            match answer {
+                Err(refused) if !forwarded => retries.wait_to_retry(refused).await?,
+                answer => return answer,
+            }
+        }
     }
 
     async fn submit(&self, request: Request<Incoming<pb::SubmitRequest>>) -> RpcResult<pb::SubmitResponse> {

@@ -8,7 +8,7 @@ use tonic::{Code, Request, Response, Status};
 use crate::admission::Deadline;
 use crate::auth::authenticate::{Caller, Permission};
 use crate::auth::freshness::{CatchUp, Freshness};
-use crate::batch::{RequestMeta, batch, level_error, single};
+use crate::batch::{RequestMeta, batch, level_error, preview, single};
 use crate::cancel_on_disconnect::requesting_field;
 use crate::compat::{command_warning, with_warning};
 use crate::errors::ApiError;
@@ -129,6 +129,17 @@ impl Commands {
                 answer => return answer,
             }
         }
+    }
+
+    pub(crate) async fn preview_here(
+        &self,
+        message: pb::PreviewRequest,
+        caller: &Caller,
+    ) -> RpcResult<pb::PreviewResponse> {
+        self.admit(message.command.as_slice(), caller).await?;
+        let warning = command_warning(message.command.as_slice(), caller.profile());
+        let response = self.propose(preview(message.command, caller, || self.sequencer.now())?, caller).await?;
+        Ok(with_warning(response, warning))
     }
 
     pub(crate) async fn submit_here(

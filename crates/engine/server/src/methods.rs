@@ -50,6 +50,7 @@ pub const RPCS: &[Rpc] = &[
     ("/counterfoil.v1.CommandService/Execute", Purpose::Command, Kind::Call),
     ("/counterfoil.v1.CommandService/Submit", Purpose::Command, Kind::Call),
     ("/counterfoil.v1.CommandService/Session", Purpose::Command, Kind::Stream),
+    ("/counterfoil.v1.CommandService/Preview", Purpose::Command, Kind::Call),
     ("/counterfoil.v1.QueryService/GetOrder", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.QueryService/GetAccount", Purpose::Read, Kind::Call),
     ("/counterfoil.v1.QueryService/GetAsset", Purpose::Read, Kind::Call),

@@ -123,6 +123,11 @@ impl ResponseBuilder {
                         run.add(kind, CommandOutcome::Rejected(Rejection::IdReused));
                         results.id_reused(&id, sequence);
                     }
+                    Outcome::Previewed { preview } => {
+                        let summary = Summary::of(effects.previews[preview as usize].view());
+                        usage.legs += summary.leg_amounts.len().saturating_sub(1);
+                        results.message(&preview_result(&id, summary, caller));
+                    }
                 }
             }
         }
@@ -144,6 +149,9 @@ impl ResponseBuilder {
                 None => past.get(&sequence).is_some_and(|summary| summary.rejection.is_some()),
             },
             Outcome::IdReused { .. } => true,
+            Outcome::Previewed { preview } => {
+                Summary::of(effects.previews[preview as usize].view()).rejection.is_some()
+            }
         };
         let all = parts.iter().flat_map(|part| outcomes(part).iter().map(move |outcome| (part, outcome)));
         Ok(all.map(|(part, outcome)| is_rejected(&part.applied.effects, outcome)).collect())
@@ -241,7 +249,7 @@ fn name_lost_results<'a>(error: ApiError, outcomes: impl Iterator<Item = &'a Out
         Outcome::Duplicate { sequence } | Outcome::IdReused { sequence } => {
             (events.first..=events.last).contains(sequence)
         }
-        Outcome::Applied { .. } => false,
+        Outcome::Applied { .. } | Outcome::Previewed { .. } => false,
     };
     let lost: Vec<usize> = outcomes.enumerate().filter_map(|(index, it)| is_lost(it).then_some(index)).collect();
     let describe = |run: &[usize]| match run {
@@ -258,6 +266,18 @@ fn redacted_result(given: &[u8], summary: &Summary, duplicate: bool, caller: &Ca
     let mut result = result(given, summary, duplicate);
     redact_result(&mut result, |account| caller.reads(AccountId(account)), |plant| caller.reads_plant(PlantId(plant)));
     result
+}
+
+/// Builds the result of a preview. It has no position, because it has no record.
+#[cold]
+fn preview_result(given: &[u8], mut summary: Summary, caller: &Caller) -> pb::CommandResult {
+    let result = if caller.needs_redaction() {
+        summary.balances.retain(|balance| caller.reads(balance.account));
+        redacted_result(given, &summary, false, caller)
+    } else {
+        result(given, &summary, false)
+    };
+    pb::CommandResult { position: None, ..result }
 }
 
 /// A command that was rejected because its order was no longer open.
@@ -280,7 +300,7 @@ fn too_late(parts: &[Part], past: &HashMap<Sequence, Summary>, named: &[NamedOrd
                 }
                 found => found,
             },
-            Outcome::IdReused { .. } => None,
+            Outcome::IdReused { .. } | Outcome::Previewed { .. } => None,
         };
         let (sequence, body, _) = record?.events().next()?;
         (body.rejection() == Some(Rejection::OrderNotOpen)).then_some(sequence)

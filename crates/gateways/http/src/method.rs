@@ -78,6 +78,7 @@ mod tests {
             "CommandService/Execute",
             "CommandService/Submit",
             "CommandService/Session",
+            "CommandService/Preview",
             "BackupService/RunBackup",
             "BackupService/CheckBackup",
             "ClusterService/TransferLeadership",

@@ -5,7 +5,9 @@ use bytes::Bytes;
 use super::arguments::{date, metadata_entry, metadata_filter};
 use super::conditions::Conditions;
 use super::legs::{Legs, read_amounts};
-use super::transaction_output::{print_changes, print_holds, print_leg_amounts, print_list, print_transaction};
+use super::transaction_output::{
+    print_changes, print_holds, print_leg_amounts, print_list, print_previewed_legs, print_transaction,
+};
 use crate::cli::ctl::base::keys::{command_id, text_key};
 use crate::cli::ctl::base::words::EntrySide;
 use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, PageArgs};
@@ -110,6 +112,9 @@ pub struct Create {
     /// Lifetime of the hold, such as 2h; a bare number is in seconds [default: no expiry]
     #[arg(long, requires = "pending", visible_alias = "expires-in", value_name = "DURATION", value_parser = lifetime)]
     expires_after: Option<u32>,
+    /// Show the result without changing anything or using the key
+    #[arg(long)]
+    preview: bool,
     #[command(flatten)]
     key: Key,
 }
@@ -285,7 +290,17 @@ async fn create(context: &mut Context, args: Create) -> Result<(), CliError> {
         force: args.force,
         allow_deficit: args.allow_deficit,
     };
+    if args.preview {
+        return preview(context, args.key, transaction).await;
+    }
     execute(context, args.key, Body::Transaction(transaction), None).await
+}
+
+/// Previews a transaction, and prints its result with the amount of each leg.
+async fn preview(context: &mut Context, key: Key, transaction: api::Transaction) -> Result<(), CliError> {
+    let assets: Vec<u32> = transaction.legs.iter().map(|leg| leg.asset_id).collect();
+    let result = context.preview(key, Body::Transaction(transaction)).await?;
+    if context.prints_json() { Ok(()) } else { print_previewed_legs(context, &assets, &result.leg_amounts).await }
 }
 
 /// Executes a command, and prints its result with the amount of each leg. `changed` is the transaction that the command

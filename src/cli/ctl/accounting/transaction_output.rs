@@ -33,6 +33,17 @@ pub async fn print_leg_amounts(context: &mut Context, legs: &[api::LegState], am
     with_leg(Table::of(&rows)).amount("amount", |(_, amount)| *amount).print_unless_empty()
 }
 
+/// Prints the amount that each leg of a previewed transaction would move or reserve. `assets` has each leg's asset.
+pub async fn print_previewed_legs(context: &mut Context, assets: &[u32], amounts: &[u64]) -> Result<(), CliError> {
+    let legs = (1_u32..).zip(amounts.iter().copied());
+    let rows = context.with_assets(legs.zip(assets), |(_, asset_id)| **asset_id).await?;
+    Table::of(&rows)
+        .number("leg", |(((number, _), _), _)| *number)
+        .text("asset", |(_, asset)| &asset.code)
+        .amount("amount", |((_, amount), _)| *amount)
+        .print_unless_empty()
+}
+
 /// Prints a transaction and its legs.
 pub async fn print_transaction(context: &mut Context, it: &api::TransactionDetails) -> Result<(), CliError> {
     let mut facts = Facts::default();

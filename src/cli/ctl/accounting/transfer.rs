@@ -126,6 +126,9 @@ pub struct Create {
     /// Application-defined numeric reason code; 0 means none
     #[arg(long, default_value_t = 0)]
     code: u32,
+    /// Show the result without changing anything or using the key
+    #[arg(long)]
+    preview: bool,
     #[command(flatten)]
     key: Key,
 }
@@ -146,7 +149,12 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 user_data: create.user_data.unwrap_or_default(),
                 code: create.code,
             };
-            context.execute(create.key, api::command::Body::Transfer(transfer)).await
+            let body = api::command::Body::Transfer(transfer);
+            if create.preview {
+                context.preview(create.key, body).await.map(drop)
+            } else {
+                context.execute(create.key, body).await
+            }
         }
         Verb::Post { transfer, amount, key } => {
             let amount = transfer.amount(context, amount.as_deref()).await?;

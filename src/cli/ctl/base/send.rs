@@ -71,6 +71,15 @@ impl Context {
         Ok(result)
     }
 
+    /// Like [`Self::execute_for_result`], but only previews the command.
+    pub async fn preview(&mut self, key: Key, body: api::command::Body) -> Result<api::CommandResult, CliError> {
+        self.require_non_spreadsheet()?;
+        let command = api::Command { id: key.or_random(), linked: false, body: Some(body.clone()) };
+        let result = self.client.preview(command).await?;
+        self.report(&result, Some(&body)).await?;
+        Ok(result)
+    }
+
     /// Prints a command's result. A rejection is returned as an error with an explanation, which includes the item and
     /// the relevant numbers if `body` is given. If a lookup that printing needs fails, the error still states whether
     /// the command succeeded or was rejected.
@@ -153,6 +162,7 @@ impl Context {
         facts.add("command", id_to_hex(&result.id));
         facts.add_if(!result.key.is_empty(), "key", one_line(&result.key));
         let outcome = match result.rejection {
+            0 if result.position.is_none() => "would succeed (preview)".to_owned(),
             0 => "done".to_owned(),
             reason => format!("rejected: {}", words::rejection(reason)),
         };

@@ -31,6 +31,11 @@ class CommandServiceStub(object):
                 request_serializer=counterfoil_dot_v1_dot_commands__pb2.SessionRequest.SerializeToString,
                 response_deserializer=counterfoil_dot_v1_dot_commands__pb2.SessionResponse.FromString,
                 )
+        self.Preview = channel.unary_unary(
+                '/counterfoil.v1.CommandService/Preview',
+                request_serializer=counterfoil_dot_v1_dot_commands__pb2.PreviewRequest.SerializeToString,
+                response_deserializer=counterfoil_dot_v1_dot_commands__pb2.PreviewResponse.FromString,
+                )
 
 
 class CommandServiceServicer(object):
@@ -60,6 +65,14 @@ class CommandServiceServicer(object):
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def Preview(self, request, context):
+        """Returns the result that a command on a transfer or a transaction would have now. It changes no balance and does not use
+        the command's id, but it is ordered with other commands through the log. Requires feature level 5.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_CommandServiceServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -77,6 +90,11 @@ def add_CommandServiceServicer_to_server(servicer, server):
                     servicer.Session,
                     request_deserializer=counterfoil_dot_v1_dot_commands__pb2.SessionRequest.FromString,
                     response_serializer=counterfoil_dot_v1_dot_commands__pb2.SessionResponse.SerializeToString,
+            ),
+            'Preview': grpc.unary_unary_rpc_method_handler(
+                    servicer.Preview,
+                    request_deserializer=counterfoil_dot_v1_dot_commands__pb2.PreviewRequest.FromString,
+                    response_serializer=counterfoil_dot_v1_dot_commands__pb2.PreviewResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -138,5 +156,22 @@ class CommandService(object):
         return grpc.experimental.stream_stream(request_iterator, target, '/counterfoil.v1.CommandService/Session',
             counterfoil_dot_v1_dot_commands__pb2.SessionRequest.SerializeToString,
             counterfoil_dot_v1_dot_commands__pb2.SessionResponse.FromString,
+            options, channel_credentials,
+            insecure, call_credentials, compression, wait_for_ready, timeout, metadata)
+
+    @staticmethod
+    def Preview(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(request, target, '/counterfoil.v1.CommandService/Preview',
+            counterfoil_dot_v1_dot_commands__pb2.PreviewRequest.SerializeToString,
+            counterfoil_dot_v1_dot_commands__pb2.PreviewResponse.FromString,
             options, channel_credentials,
             insecure, call_credentials, compression, wait_for_ready, timeout, metadata)

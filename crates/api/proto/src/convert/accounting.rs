@@ -30,8 +30,9 @@ two_way! {
         expires_after_seconds: expires_after,
         conditions = counted_list(Transaction::CONDITIONS_MAX),
         force,
-        allow_deficit,
     }
+    incoming { allow_deficit: since_5!(wire.allow_deficit, false) }
+    outgoing { #[cfg(feature = "api-5")] allow_deficit: it.allow_deficit }
     unmapped { memo, reference, metadata, effective_date };
     PostTransaction { transaction_id: transaction, amounts = amounts, keep_pending }
     unmapped { memo, reference, metadata, effective_date };
@@ -53,8 +54,8 @@ two_way! {
         debit_account_id: it.debit.to_wire(),
         credit_account_id: it.credit.to_wire(),
         up_to: it.terms.up_to,
-        takes_rest: it.terms.takes_rest,
-        from_proceeds: it.terms.from_proceeds,
+        #[cfg(feature = "api-5")] takes_rest: it.terms.takes_rest,
+        #[cfg(feature = "api-5")] from_proceeds: it.terms.from_proceeds,
     };
 
     BalanceCondition {
@@ -231,7 +232,7 @@ fn account_ref(name: &str, field: &str, number: u64) -> Validated<AccountRef> {
 
 fn legs(wire: &[pb::Leg], field: &str, is_pending: bool) -> Validated<Vec<Leg>> {
     required(wire.first(), field)?;
-    for (index, leg) in wire.iter().enumerate().filter(|(_, leg)| leg.takes_rest) {
+    for (index, leg) in wire.iter().enumerate().filter(|(_, leg)| terms_of(leg).takes_rest) {
         let previous = index.checked_sub(1).map(|index| &wire[index]);
         let has_rest = previous.is_some_and(|previous| previous.up_to && previous.asset_id == leg.asset_id);
         forbid(!has_rest, "takes_rest", "requires a previous leg with up_to in the same asset")
@@ -241,11 +242,20 @@ fn legs(wire: &[pb::Leg], field: &str, is_pending: bool) -> Validated<Vec<Leg>> 
 }
 
 #[inline]
+const fn terms_of(wire: &pb::Leg) -> LegTerms {
+    LegTerms {
+        up_to: wire.up_to,
+        takes_rest: since_5!(wire.takes_rest, false),
+        from_proceeds: since_5!(wire.from_proceeds, false),
+    }
+}
+
+#[inline]
 fn leg_terms(wire: &pb::Leg) -> Validated<LegTerms> {
-    let pb::Leg { up_to, takes_rest, from_proceeds, .. } = *wire;
+    let terms @ LegTerms { up_to, takes_rest, from_proceeds } = terms_of(wire);
     forbid(takes_rest && wire.amount != 0, "amount", "must be 0 for a leg that takes the rest")?;
     forbid(from_proceeds && (up_to || takes_rest), "from_proceeds", "cannot be combined with up_to or takes_rest")?;
-    Ok(LegTerms { up_to, takes_rest, from_proceeds })
+    Ok(terms)
 }
 
 fn pending(&is_pending: &bool, _field: &str, wire: &pb::Transaction) -> Validated<bool> {
@@ -253,7 +263,7 @@ fn pending(&is_pending: &bool, _field: &str, wire: &pb::Transaction) -> Validate
         let message = "is not allowed for a pending transaction: give the date when you post it";
         forbid(!wire.effective_date.is_empty(), "effective_date", message)?;
         forbid(wire.force, "force", "is not allowed for a pending transaction")?;
-        forbid(wire.allow_deficit, "allow_deficit", "is not allowed for a pending transaction")?;
+        forbid(since_5!(wire.allow_deficit, false), "allow_deficit", "is not allowed for a pending transaction")?;
     } else {
         forbid(wire.expires_after_seconds != 0, "expires_after_seconds", "is allowed only for pending transactions")?;
     }
@@ -308,6 +318,7 @@ pub(super) fn annotations(wire: &pb::command::Body) -> Validated<Option<Box<Anno
             request_hash: None,
             owner: None,
             kept: 0,
+            is_preview: false,
         })
     };
     let annotations = validate().map_err(|error: Invalid| error.within(field))?;

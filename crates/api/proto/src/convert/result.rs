@@ -107,6 +107,10 @@ impl WithResults for pb::ExecuteResponse {
     const RESULTS_TAG: u32 = 1;
 }
 
+impl WithResults for pb::PreviewResponse {
+    const RESULTS_TAG: u32 = 1;
+}
+
 impl WithResults for pb::SubmitResponse {
     const RESULTS_TAG: u32 = 1;
 }

@@ -28,6 +28,8 @@ record! {
         7 => pub owner: Option<OwnerId>,
         /// The mask of the [settings](super::Setting) that keep their values. It is never set in an event.
         8 => pub kept: u32,
+        /// Whether the command is only [previewed](super::Command::make_preview). It is never set in an event.
+        9 => pub is_preview: bool,
     }
 }
 

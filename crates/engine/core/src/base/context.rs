@@ -46,6 +46,8 @@ pub struct Context<'a> {
     pub is_coarse: bool,
     /// The number of the leg that caused the current command to be rejected.
     pub rejected_leg: Option<u16>,
+    /// Whether the current command is only previewed, so that its atomic sequence is rolled back even if it succeeds.
+    pub is_preview: bool,
     pub(crate) explanation: Explanation,
 }
 
@@ -62,6 +64,7 @@ impl<'a> Context<'a> {
             caller: PrincipalId(0),
             is_coarse: false,
             rejected_leg: None,
+            is_preview: false,
             explanation: Explanation::default(),
         }
     }

@@ -10,6 +10,9 @@ use crate::types::{AccountId, AccountName, AssetId, PlantId};
 
 /// The bound of the books' rules: they see the books, and call these hooks.
 pub trait BooksHooks: Parts<Books = Books> {
+    /// Keeps the record of a preview that has succeeded, just before its rollback.
+    fn keep_preview(ledger: &mut LedgerOf<Self>, cx: &mut Context<'_>);
+
     /// Indexes a new balance, if its account is a location.
     fn balance_added(ledger: &mut LedgerOf<Self>, account: AccountId, asset: AssetId);
 

@@ -194,12 +194,18 @@ impl<P: BooksHooks> LedgerOf<P> {
         entry
     }
 
-    /// Undoes the most recent [`Self::remove_pending`] of a transfer that has not been undone yet.
+    /// Undoes the most recent [`Self::remove_pending`] that has not been undone yet.
     pub(super) fn put_pending_back(&mut self, slot: Slot, position: Neighbours, entry: PendingEntry) {
         self.books.pendings.entries.put_back(slot, entry);
         self.touch_new(Table::Pending, slot);
         self.books.accounts[entry.debtor].pendings.put_back(&mut self.books.pendings.of_debtor, slot, position);
         self.books.pendings.index(slot, &entry.pending);
+        if let Some(legs) =
+            self.books.pendings.transactions.get_mut(&entry.pending.id).filter(|_| entry.pending.is_leg())
+        {
+            // Legs are removed in order, so they return from the last to the first.
+            legs.rotate_right(1);
+        }
         self.count_held(&entry.pending, entry.pending.reserved().0);
         self.deadlines.extend(entry.deadline());
     }

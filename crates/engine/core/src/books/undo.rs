@@ -34,6 +34,8 @@ pub struct PartFailure {
 impl<P: BooksHooks> LedgerOf<P> {
     /// Runs `apply` for each index below `parts`, and rolls all of them back if one fails. `apply` may post, emit
     /// events and make up to `steps_max` of the changes that [`Undo`] records.
+    ///
+    /// A preview always fails, so its caller skips the later steps that could not be rolled back.
     pub(crate) fn atomically(
         &mut self,
         parts: usize,
@@ -43,12 +45,16 @@ impl<P: BooksHooks> LedgerOf<P> {
     ) -> Result<(), PartFailure> {
         let (mark, sequence) = (cx.effects.mark(), self.header.sequence);
         self.undo.begin();
-        let applied = (0..parts).try_for_each(|index| {
+        let mut applied = (0..parts).try_for_each(|index| {
             let applied = apply(self, index, cx);
             let applied = self.undo.take_rejection().map_or(applied, Err);
             let bounded = if self.undo.steps() <= steps_max { Ok(()) } else { Err(Rejection::LotsAboveMax) };
             applied.and(bounded).map_err(|reason| PartFailure { index, reason })
         });
+        if cx.is_preview && applied.is_ok() {
+            P::keep_preview(self, cx);
+            applied = Err(PartFailure { index: 0, reason: Rejection::LinkedChainFailed });
+        }
         self.undo.end();
         if applied.is_err() {
             self.roll_back(&mark, cx);

@@ -1,6 +1,6 @@
 //! The output of applying a proposal.
 
-use super::{Event, EventBody, Origin, Posting, RecordView};
+use super::{Event, EventBody, Origin, Posting, Record, RecordView};
 use crate::figures::Figure;
 use crate::types::{Sequence, Stamp};
 
@@ -22,6 +22,11 @@ pub enum Outcome {
         /// The first event of the command that used the id, or zero if that command is at or before the key horizon.
         sequence: Sequence,
     },
+    /// The command was new, and only previewed. It changed nothing and did not use its id.
+    Previewed {
+        /// The index into [`Effects::previews`].
+        preview: u32,
+    },
 }
 
 /// Everything that applying one proposal produced. It is cleared and reused so that the hot path does not allocate.
@@ -31,6 +36,8 @@ pub struct Effects {
     pub outcomes: Vec<Outcome>,
     /// Whether the proposal was ignored (void) because the leader's preceding proposal is missing from the log.
     pub void: bool,
+    /// The records that previewed commands would have, without the events that no result reports. They are not stored.
+    pub previews: Vec<Record>,
     starts: Vec<RecordStart>,
     events: Vec<Event>,
     postings: Vec<Posting>,
@@ -60,6 +67,7 @@ impl Effects {
     pub fn clear(&mut self) {
         self.outcomes.clear();
         self.void = false;
+        self.previews.clear();
         self.starts.clear();
         self.events.clear();
         self.postings.clear();

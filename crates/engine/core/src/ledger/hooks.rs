@@ -37,6 +37,10 @@ impl Parts for AllParts {
 }
 
 impl BooksHooks for AllParts {
+    fn keep_preview(ledger: &mut Ledger, cx: &mut Context<'_>) {
+        ledger.keep_preview(cx);
+    }
+
     #[inline]
     fn balance_added(ledger: &mut Ledger, account: AccountId, asset: AssetId) {
         ledger.index_location_balance(account, asset);

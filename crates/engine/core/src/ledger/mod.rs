@@ -12,6 +12,7 @@ mod invariants;
 mod levels;
 mod persist;
 mod prefetch;
+mod preview;
 mod query;
 pub mod records;
 mod rewind;
@@ -179,7 +180,10 @@ impl Ledger {
             cx.effects.outcomes.push(outcome);
             return;
         }
-        if missing_permission.is_some() {
+        if let Some(right) = missing_permission {
+            if command.is_preview() {
+                return self.preview(command, origin, Some(right), cx);
+            }
             // The record of a denial must not reveal the current settings.
             return self.deny(&given.body, origin, missing_permission, cx);
         }
@@ -191,6 +195,9 @@ impl Ledger {
         };
         if is_old_hold {
             return cx.effects.outcomes.push(Outcome::IdReused { sequence: Sequence(0) });
+        }
+        if command.is_preview() {
+            return self.preview(command, origin, None, cx);
         }
         let gateway_key = origin.gateway_key(command.annotations.as_deref());
         if let Some(outcome) = gateway_key.and_then(|key| reused_key(&key, command, cx.history())) {
@@ -214,15 +221,20 @@ impl Ledger {
                 }
             }
             Err(reason) => {
-                self.reject(reason, cx);
-                if let Some(leg) = cx.rejected_leg.take() {
-                    self.emit(EventBody::LegRejected(leg), cx);
-                }
+                self.reject_with_leg(reason, cx);
                 self.emit_missing_materials(&command.body, reason, cx);
                 self.emit_resolution(cx);
             }
         }
         self.remember(origin, record, cx);
+    }
+
+    /// Emits a rejection, and the number of the leg that caused it.
+    fn reject_with_leg(&mut self, reason: Rejection, cx: &mut Context<'_>) {
+        self.reject(reason, cx);
+        if let Some(leg) = cx.rejected_leg.take() {
+            self.emit(EventBody::LegRejected(leg), cx);
+        }
     }
 
     /// Emits the events that end the record of an accepted command.

@@ -15,6 +15,7 @@ mod market_rules;
 mod model;
 mod mrp;
 mod positions;
+mod previews;
 mod properties;
 mod quotes;
 mod revisions;

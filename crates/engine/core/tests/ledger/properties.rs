@@ -276,7 +276,7 @@ fn retried_commands_are_idempotent() {
             again.extend(outcomes.iter().map(|outcome| match outcome {
                 Outcome::Duplicate { sequence } => ResultPosition::At(sequence.0),
                 Outcome::IdReused { sequence } => ResultPosition::Taken(sequence.0),
-                Outcome::Applied { .. } => panic!("a duplicate was applied again"),
+                Outcome::Applied { .. } | Outcome::Previewed { .. } => panic!("a duplicate was applied again"),
             }));
         }
         assert_eq!(again, results);

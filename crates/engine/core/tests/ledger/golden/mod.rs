@@ -155,6 +155,11 @@ impl Transcript {
                 self.now.0 += parse::seconds(time)?;
                 Vec::new()
             }
+            Some(("preview", line)) => {
+                let mut command = parse::command(line, &mut self.names, START)?;
+                command.make_preview();
+                vec![command]
+            }
             _ => {
                 self.chain.push(parse::command(line, &mut self.names, START)?);
                 if self.chain.last().is_some_and(|command| command.linked) {
@@ -185,6 +190,14 @@ impl Transcript {
                 }
                 Outcome::Duplicate { sequence } => writeln!(self.out, "  duplicate of #{sequence}").unwrap(),
                 Outcome::IdReused { sequence } => writeln!(self.out, "  id already used at #{sequence}").unwrap(),
+                Outcome::Previewed { preview } => {
+                    print::record(
+                        &self.bench.previews()[*preview as usize],
+                        &self.names,
+                        &mut self.orders,
+                        &mut self.out,
+                    );
+                }
             }
         }
         if next_record == first && outcomes.is_empty() {

@@ -73,6 +73,7 @@ fn annotations(index: u64) -> Annotations {
         effective_date: Some(Day((index / CYCLE % 3) as i32 - 1)),
         request_hash: None,
         kept: 0,
+        is_preview: false,
     }
 }
 
