@@ -145,3 +145,14 @@ def test_the_async_client_pages_through_reports(cluster: DevCluster) -> None:
             assert [(row.name, row.debit, row.credit) async for row in rows] == [(BANK, amount, 0), (SHOP, 0, amount)]
 
     asyncio.run(report())
+
+
+def test_a_preview_returns_the_result_and_uses_no_key(client: Client) -> None:
+    payment = m.Transaction(legs=[leg(BANK, ANN, "1.250", "KWD")])
+    preview = client.preview(payment, key="previewed")
+    assert (preview.position, preview.leg_amounts) == (None, (Decimal("1.250"),))
+    excessive = m.Transaction(legs=[leg(SHOP, ANN, 10**9, "KWD")])
+    assert client.preview(excessive).rejection is m.Rejection.INSUFFICIENT_AVAILABLE
+    executed = client.execute(payment, key="previewed")
+    assert (executed.duplicate, executed.balances) == (False, preview.balances)
+    client.execute(m.ReverseTransaction(original_key="previewed"))

@@ -28,6 +28,18 @@ test("an amount above 2^53 is transferred exactly, and once although the respons
   assert.deepEqual([posted, reserved], [transfer.amount, 0n]);
 });
 
+test("a preview returns the result and uses no key", async () => {
+  await client.execute({ createAccount: { accountId: 78n } });
+  const pay = (debitAccountId, creditAccountId) => ({
+    key: "previewed",
+    transfer: { debitAccountId, creditAccountId, assetId: "USD", amount: 5n },
+  });
+  assert.equal((await client.preview(pay(78n, 1n))).rejection, "REJECTION_INSUFFICIENT_AVAILABLE");
+  const preview = await client.preview(pay(1n, 78n));
+  const executed = await client.execute(pay(1n, 78n));
+  assert.deepEqual([preview.position, executed.duplicate, executed.balances], [undefined, false, preview.balances]);
+});
+
 test("errors and rejections are reported, and a session continues after them", async () => {
   const session = client.session();
   for (const sender of [client, session]) {
