@@ -2,7 +2,7 @@
 //!
 //! A refund after the year's close takes back revenue that has moved to equity, and a loss can exceed the equity. Such a
 //! deficit creates money, like the debit balance of an expense account. It therefore requires a caller who could open an
-//! expense account beside it. If that is a tenant, the account must be [local](super::tenants), so that the money stays
+//! expense account there. If the caller is a tenant, the account must be [local](super::tenants), so the money stays
 //! in the tenant's books.
 
 use super::hooks::BooksHooks;
