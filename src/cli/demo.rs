@@ -62,7 +62,12 @@ pub async fn schedule_daily_close(client: &Client) -> Result<(), CliError> {
         let key = Some(api::get_market_request::Key::MarketId(market_id));
         let market = client.get_market(api::GetMarketRequest { key, consistency: None }).await?.market;
         if market.is_some_and(|market| market.schedule.is_empty() && !market.delisted) {
-            let set = api::SetTradingHours { market_id, changes: changes.clone(), calendar: Some(hours.clone()) };
+            let set = api::SetTradingHours {
+                market_id,
+                changes: changes.clone(),
+                calendar: Some(hours.clone()),
+                clear: None,
+            };
             let body = Some(api::command::Body::SetTradingHours(Box::new(set)));
             client.execute(api::Command { id: id_to_bytes(random_id()), linked: false, body }).await?;
         }

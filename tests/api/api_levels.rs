@@ -101,7 +101,7 @@ async fn daily_candles_cover_utc_days_at_level_3_or_on_request() {
     let periods = vec![pb::TradingPeriod { open_minute: 0, close_minute: 24 * 60 }];
     let calendar =
         pb::TradingCalendar { zone: zone.to_owned(), weekdays: (1..=7).collect(), periods, ..Default::default() };
-    let hours = pb::SetTradingHours { market_id: MARKET, changes: Vec::new(), calendar: Some(calendar) };
+    let hours = pb::SetTradingHours { market_id: MARKET, changes: Vec::new(), calendar: Some(calendar), clear: None };
     node.accept(command(Body::SetTradingHours(Box::new(hours)))).await;
     node.accept(sell(ANN, 5, 100)).await;
     let traded_at = node.accept(buy(BOB, 5, 100)).await.time;

@@ -110,7 +110,7 @@ async fn market_reports_its_reference_price_and_the_kind_of_its_auction() {
 
     let changes = [(1, pb::Phase::Auction), (i64::MAX.cast_unsigned(), pb::Phase::Closed)];
     let changes = changes.map(|(time, phase)| pb::PhaseChange { time, phase: phase.into() }).to_vec();
-    let hours = pb::SetTradingHours { market_id: MARKET, changes, calendar: None };
+    let hours = pb::SetTradingHours { market_id: MARKET, changes, calendar: None, clear: None };
     node.accept(command(Body::SetTradingHours(Box::new(hours)))).await;
     let now = market(node).await;
     assert_eq!((now.last_price, now.reference_price, now.auction_kind()), (100, 40, pb::AuctionKind::Closing));

@@ -64,7 +64,7 @@ async fn tickers_use_the_trading_day_of_the_calendar_and_omit_delisted_markets()
     let periods = vec![pb::TradingPeriod { open_minute: -7 * 60, close_minute: 6 * 60 }];
     let calendar =
         pb::TradingCalendar { zone: "Asia/Tokyo".to_owned(), weekdays: vec![1], periods, ..Default::default() };
-    let hours = pb::SetTradingHours { market_id: MARKET, changes: Vec::new(), calendar: Some(calendar) };
+    let hours = pb::SetTradingHours { market_id: MARKET, changes: Vec::new(), calendar: Some(calendar), clear: None };
     node.accept(command(Body::SetTradingHours(Box::new(hours)))).await;
     assert_eq!(day_starts().await, [8 * HOUR]);
 

@@ -71,6 +71,7 @@ async fn an_order_is_placed_amended_filled_and_cancelled() {
         market_id: 0,
         rates,
         unit_fees: None,
+        clear: None,
     })))
     .await;
     node.accept(command(Body::AssignFeeTier(pb::AssignFeeTier { account_id: ANN, tier: "gold".to_owned() }))).await;

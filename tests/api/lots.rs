@@ -70,7 +70,14 @@ impl<'a> Order<'a> {
     }
 
     async fn complete(&self, good: u64, scrap: u64, lot: &str) -> pb::CommandResult {
-        let complete = pb::CompleteWorkOrder { work_order_id: self.id, good, scrap, lot: lot.to_owned(), loss: 0 };
+        let complete = pb::CompleteWorkOrder {
+            work_order_id: self.id,
+            good,
+            scrap,
+            lot: lot.to_owned(),
+            loss: 0,
+            missing_issues: 0,
+        };
         self.node.accept(command(Body::CompleteWorkOrder(complete))).await
     }
 }
@@ -126,8 +133,14 @@ async fn results_accounts_and_past_balances_agree_on_what_is_available() {
         let (lot, reason) = (lot.to_owned(), "BAD".to_owned());
         Body::ScrapStock(pb::ScrapStock { location_id: SHELF, asset_id: GLUE, quantity, lot, reason })
     };
-    let issue =
-        pb::IssueStock { location_id: SHELF, asset_id: GLUE, quantity: 2, to_account_id: ANN, lot: String::new() };
+    let issue = pb::IssueStock {
+        location_id: SHELF,
+        asset_id: GLUE,
+        quantity: 2,
+        to_account_id: ANN,
+        lot: String::new(),
+        order_line: None,
+    };
     let mut history = Vec::new();
     for (body, expected) in [
         (quarantine(GLUE, "G-1"), [8, 3, 5]),

@@ -130,7 +130,17 @@ async fn plan_requirements_are_pegged_to_lines_and_firmed() {
     assert_eq!(bought, [(WHEEL, 16), (WHEEL, 12), (GLUE, 6)]);
     let receipt = pb::PurchaseReceipt { from_account_id: SUPPLIER, lot: String::new() };
     let purchase_id = listed[0].purchase_id;
-    act(node, Body::ReceivePurchase(pb::ReceivePurchase { purchase_id, quantity: 16, receipt: Some(receipt) })).await;
+    act(
+        node,
+        Body::ReceivePurchase(pb::ReceivePurchase {
+            purchase_id,
+            quantity: 16,
+            receipt: Some(receipt),
+            earlier_receipt_sequence: 0,
+            refuse_ambiguous: false,
+        }),
+    )
+    .await;
     let received_in_full = client.get_purchase(pb::GetPurchaseRequest { purchase_id, consistency: None }).await;
     assert_eq!(received_in_full.expect_err("the purchase was received in full").code(), Code::NotFound);
     let purchase_id = listed[1].purchase_id;

@@ -248,7 +248,7 @@ async fn reports_count_a_trade_on_its_trading_date() {
     let periods = vec![pb::TradingPeriod { open_minute: 1, close_minute: 1_439 }];
     let calendar =
         pb::TradingCalendar { zone: zone.into(), weekdays: (1..=7).collect(), periods, ..Default::default() };
-    let hours = pb::SetTradingHours { market_id: MARKET, changes: Vec::new(), calendar: Some(calendar) };
+    let hours = pb::SetTradingHours { market_id: MARKET, changes: Vec::new(), calendar: Some(calendar), clear: None };
     node.accept(command(Body::SetTradingHours(Box::new(hours)))).await;
     trade(node, 10, 1_000).await;
     trade(node, 10, 2_000).await;

@@ -11,7 +11,8 @@ use prost_reflect::{FieldDescriptor, Kind, MessageDescriptor};
 use serde_json::{Value, json};
 
 use super::http::client::HttpClient;
-use super::node::{ANN, BOB, MARKET, TestCluster, TestNode, USD, command, fresh_id, set_up, transfer};
+use super::node::{AAPL, ANN, BOB, MARKET, TestCluster, TestNode, USD, command, fresh_id, set_up, transfer};
+use super::production::{FLEET, PLANT, SHELF, WHEEL, YARD, stock};
 
 /// Returns the fields of a message and of the messages in it, each with whether it is in a replaced definition.
 fn walk(message: &MessageDescriptor, is_replaced: bool) -> Vec<(FieldDescriptor, bool)> {
@@ -94,7 +95,45 @@ fn assert_zero_refused((status, response): (StatusCode, Value)) {
     assert!(status == StatusCode::BAD_REQUEST && response.to_string().contains("omit it"), "{response}");
 }
 
-/// Returns a command's JSON with these values of its settings. A flag is true for any value but 0.
+/// Returns a valid value of a setting, which is its zero if `number` is 0.
+fn value_of(setting: &FieldDescriptor, number: u32) -> Value {
+    match (setting.name(), setting.kind()) {
+        _ if number == 0 && setting.is_list() => json!([]),
+        ("holidays", _) => json!([number]),
+        ("days", _) => json!([{ "onDay": number, "workingSeconds": 60 }]),
+        ("lot_rule", _) => json!({ "fixed": number.to_string() }),
+        ("unit_fees", _) => json!({ "minimum": number.to_string() }),
+        ("from_location_id", _) if number != 0 => json!(YARD.to_string()),
+        ("maximum", _) => json!((number * 10).to_string()),
+        (_, Kind::Bool) => json!(number != 0),
+        (_, Kind::Uint64) => json!(number.to_string()),
+        _ => json!(number),
+    }
+}
+
+/// Returns a command's event, and the fields that are not settings.
+fn subject_of(kind: &str) -> (&'static str, Value) {
+    match kind {
+        "setAccountAsset" => ("accountAssetSet", json!({ "accountId": "77", "assetId": USD })),
+        "setTradingLimits" => ("tradingLimitsSet", json!({ "accountId": "77", "assetId": USD })),
+        "setPriceBands" => ("priceBandsSet", json!({ "marketId": MARKET })),
+        "setAuctionRules" => ("auctionRulesSet", json!({ "marketId": MARKET, "seed": "5" })),
+        "setFeeTier" => ("feeTierSet", json!({ "tier": "gold", "marketId": MARKET, "rates": {} })),
+        "setQuoteProtection" => ("quoteProtectionSet", json!({ "accountId": "77", "assetId": AAPL, "windowMs": 50 })),
+        "setRateLimits" => ("rateLimitsSet", json!({ "principal": "ann" })),
+        "setStockPolicy" => {
+            ("stockPolicySet", json!({ "plantId": PLANT, "itemId": WHEEL, "locationId": SHELF.to_string() }))
+        }
+        "setWorkCentre" => ("workCentreSet", json!({ "plantId": PLANT, "workCentre": "SAW" })),
+        "setCalendar" => ("calendarSet", json!({ "plantId": PLANT, "weekdays": 31, "secondsPerDay": 60 })),
+        "defineItem" => ("itemDefined", json!({ "assetId": FLEET, "source": "SOURCE_MAKE", "currencyAssetId": USD })),
+        // Its `clear` only permits the form that removes the hours.
+        "setTradingHours" => ("tradingHoursSet", json!({ "marketId": MARKET })),
+        _ => panic!("add a sample of {kind}"),
+    }
+}
+
+/// Returns a command's JSON with these values of its settings.
 fn with_settings(subject: &Value, message: &MessageDescriptor, values: &[(&FieldDescriptor, u32)]) -> Value {
     let mut body = subject.clone();
     for &(setting, number) in values {
@@ -103,11 +142,7 @@ fn with_settings(subject: &Value, message: &MessageDescriptor, values: &[(&Field
             Some(part) => &mut body[part.json_name()],
             None => &mut body,
         };
-        parent[setting.json_name()] = match setting.kind() {
-            Kind::Bool => json!(number != 0),
-            Kind::Uint64 => json!(number.to_string()),
-            _ => json!(number),
-        };
+        parent[setting.json_name()] = value_of(setting, number);
     }
     body
 }
@@ -117,16 +152,14 @@ async fn a_command_changes_only_the_settings_that_it_gives() {
     let (cluster, web) = HttpClient::start(1).await;
     let node = cluster.only();
     set_up(node).await;
+    stock(node).await;
+    let right = Some(pb::Right { role: pb::Role::Trader.into(), over: Some(pb::right::Over::AccountId(ANN)) });
+    node.accept(command(Body::SetRole(pb::SetRole { principal: "ann".to_owned(), right, granted: true }))).await;
     let restricted = pb::CreateAccount { account_id: 77, restricted: true, ..Default::default() };
     node.accept(command(Body::CreateAccount(restricted))).await;
-    let client = client_at(node, 5);
+    let (client, mut wrong) = (client_at(node, 5), Vec::new());
     for (kind, message) in commands().into_iter().filter(|(_, it)| it.get_field_by_name("clear").is_some()) {
-        let (event, subject) = match kind.as_str() {
-            "setAccountAsset" => ("accountAssetSet", json!({ "accountId": "77", "assetId": USD })),
-            "setTradingLimits" => ("tradingLimitsSet", json!({ "accountId": "77", "assetId": USD })),
-            "setPriceBands" => ("priceBandsSet", json!({ "marketId": MARKET })),
-            _ => panic!("add a sample of {kind}"),
-        };
+        let (event, subject) = subject_of(&kind);
         let settings: Vec<_> = walk(&message, false).into_iter().map(|(field, _)| field).filter(has_rule).collect();
         let body = |values: &[(&FieldDescriptor, u32)]| with_settings(&subject, &message, values);
         let all: Vec<_> = settings.iter().map(|setting| (setting, 7)).collect();
@@ -142,8 +175,10 @@ async fn a_command_changes_only_the_settings_that_it_gives() {
             ];
             if schema::zero_means(setting).is_some() {
                 assert_zero_refused(execute(&web, 5, &kind, &body(&[(setting, 0)])).await);
-            } else {
+            } else if !setting.supports_presence() {
                 cases.push((5, body(&[(setting, 0)]), body(&others)));
+            } else if setting.kind().as_message().is_none() {
+                cases.push((5, body(&[(setting, 0)]), body(&[others.as_slice(), &[(setting, 0)]].concat())));
             }
             for (level, request, expected) in cases {
                 assert_eq!(execute(&web, 4, &kind, &body(&all)).await.0, StatusCode::OK);
@@ -152,10 +187,13 @@ async fn a_command_changes_only_the_settings_that_it_gives() {
                 let sequence = sequence.unwrap_or_else(|| panic!("{request}: {response}")).parse().unwrap();
                 let events = client.record_events(sequence).await.unwrap();
                 let recorded = serde_json::to_value(schema::reflect(&events[0])).unwrap();
-                assert_eq!(recorded[event], expected, "{request} at level {level}");
+                if recorded[event] != expected {
+                    wrong.push(format!("{request} at level {level}: {recorded}, instead of {expected}"));
+                }
             }
         }
     }
+    assert!(wrong.is_empty(), "{wrong:#?}");
     cluster.stop().await;
 }
 

@@ -143,7 +143,7 @@ pub fn complete(work_order_id: u64, good: u64, lot: &str) -> Body {
 }
 
 fn set(work_order_id: u64, change: pb::WorkOrderChange) -> Body {
-    Body::SetWorkOrder(pb::SetWorkOrder { work_order_id, change: change.into() })
+    Body::SetWorkOrder(pb::SetWorkOrder { work_order_id, change: change.into(), unused_materials: 0 })
 }
 
 async fn detail(client: &mut Client, work_order_id: u64) -> pb::WorkOrderDetail {

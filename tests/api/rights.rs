@@ -32,7 +32,7 @@ use super::certificates::{TestPki, dial};
 use super::node::{ANN, BOB, ISSUER, MARKET, TestNode, USD, account, by_order_id, command, fresh_id, order};
 use super::node::{buy, sell, set_up, transfer};
 use super::planning::{asked, firm, line, plan, requirements};
-use super::production::{CART, GLUE, PLANT, SHELF, act, client, create, market, stock};
+use super::production::{CART, GLUE, PLANT, SHELF, SUPPLIER, WHEEL, act, client, create, market, stock};
 use super::venue::report;
 
 /// A market and a plant that no request refers to.
@@ -239,7 +239,15 @@ async fn objects(node: &TestNode, purchase: u64, work_order: u64) -> Objects {
     let report = pb::ReportTrade { seller_account_id: ISSUER, ..report(pb::Side::Sell) };
     let report = node.accept(command(Body::ReportTrade(report))).await;
     let report = report.report.expect("a report").report_id;
-    Objects { order, trade, report, transfer, hold, payment, work_order, plan, purchase }
+    let goods = pb::ReceiveStock {
+        location_id: SHELF,
+        asset_id: WHEEL,
+        quantity: 1,
+        from_account_id: SUPPLIER,
+        lot: String::new(),
+    };
+    let receipt = node.accept(command(Body::ReceiveStock(goods))).await.position.expect("a position").sequence;
+    Objects { receipt, order, trade, report, transfer, hold, payment, work_order, plan, purchase }
 }
 
 /// Whether each request was allowed. The outer key is the role with its kind of scope, and whether the role was granted

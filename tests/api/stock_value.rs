@@ -42,8 +42,14 @@ async fn the_average_follows_reported_corrected_and_cancelled_purchases() {
         let (from_account_id, lot) = (SUPPLIER, if item == GLUE { "G-3".to_owned() } else { String::new() });
         let goods = pb::ReceiveStock { location_id: SHELF, asset_id: item, quantity: 20, from_account_id, lot };
         node.accept(command(Body::ReceiveStock(goods))).await;
-        let sold =
-            pb::IssueStock { location_id: SHELF, asset_id: item, quantity: 20, to_account_id: ANN, lot: String::new() };
+        let sold = pb::IssueStock {
+            location_id: SHELF,
+            asset_id: item,
+            quantity: 20,
+            to_account_id: ANN,
+            lot: String::new(),
+            order_line: None,
+        };
         node.accept(command(Body::IssueStock(sold))).await;
         let mut trade_id = 0;
         for price in [100, 1_000] {
@@ -90,7 +96,17 @@ async fn buy_and_issue_wheels(node: &TestNode) -> u64 {
     let order = pb::PlacePurchaseOrder { plant_id: PLANT, location_id, supplier_account_id, number, lines: vec![line] };
     let purchase_id = node.accept(command(Body::PlacePurchaseOrder(order))).await.position.expect("applied").sequence;
     let receipt = Some(pb::PurchaseReceipt { from_account_id: SUPPLIER, lot: String::new() });
-    act(node, Body::ReceivePurchase(pb::ReceivePurchase { purchase_id, quantity: 40, receipt })).await;
+    act(
+        node,
+        Body::ReceivePurchase(pb::ReceivePurchase {
+            purchase_id,
+            quantity: 40,
+            receipt,
+            earlier_receipt_sequence: 0,
+            refuse_ambiguous: false,
+        }),
+    )
+    .await;
     let work_order_id = create(node, CART, 2, SHELF).await;
     act(node, Body::ReleaseWorkOrder(pb::ReleaseWorkOrder { work_order_id, partial: false })).await;
     act(node, Body::IssueMaterials(pb::IssueMaterials { work_order_id, materials: Vec::new() })).await;
@@ -121,8 +137,14 @@ async fn the_average_is_carried_over_an_upgrade() {
     let detail = client(node).get_work_order(request).await.expect("an order").into_inner().work_order;
     assert_eq!(detail.and_then(|it| it.actual).map(|it| it.in_progress_value), Some(1_500));
 
-    let sold =
-        pb::IssueStock { location_id: SHELF, asset_id: WHEEL, quantity: 2, to_account_id: ANN, lot: String::new() };
+    let sold = pb::IssueStock {
+        location_id: SHELF,
+        asset_id: WHEEL,
+        quantity: 2,
+        to_account_id: ANN,
+        lot: String::new(),
+        order_line: None,
+    };
     let sold_at = node.accept(command(Body::IssueStock(sold))).await.time;
     let since = average(node, sold_at).await;
     assert_eq!((wheels(&since), since.recomputed), ((14_400, vec![(Issued, -2, -400)], 14_000), false));

@@ -37,8 +37,14 @@ async fn a_recall_finds_a_lot_wherever_it_went() {
     let node = cluster.only();
     let mut client = client(node);
     let order = make(node, 2, "C-1").await;
-    let sold =
-        pb::IssueStock { location_id: YARD, asset_id: CART, quantity: 1, to_account_id: ANN, lot: String::new() };
+    let sold = pb::IssueStock {
+        location_id: YARD,
+        asset_id: CART,
+        quantity: 1,
+        to_account_id: ANN,
+        lot: String::new(),
+        order_line: None,
+    };
     act(node, Body::IssueStock(sold)).await;
 
     let recall = pb::GetRecallRequest { asset_id: GLUE, lot: "G-1".to_owned(), consistency: None };
@@ -119,7 +125,8 @@ async fn plan_uses_the_suppliers_confirmation() {
 
     let quantity = planned.quantity;
     let receipt = Some(pb::PurchaseReceipt { from_account_id: SUPPLIER, lot: "G-3".to_owned() });
-    let receive = pb::ReceivePurchase { purchase_id, quantity, receipt };
+    let receive =
+        pb::ReceivePurchase { purchase_id, quantity, receipt, earlier_receipt_sequence: 0, refuse_ambiguous: false };
     act(node, Body::ReceivePurchase(receive)).await;
     let bad = pb::ReturnPurchase {
         purchase_id,
@@ -174,7 +181,8 @@ async fn customer_order_is_delivered_and_stock_value_changes_are_reported() {
     assert_eq!(promised, [pb::Promised { from_day: 10, quantity: 10 }]);
 
     let (lot, quantity) = (String::new(), 12);
-    let sold = pb::IssueStock { location_id: SHELF, asset_id: WHEEL, quantity, to_account_id: ANN, lot };
+    let sold =
+        pb::IssueStock { location_id: SHELF, asset_id: WHEEL, quantity, to_account_id: ANN, lot, order_line: None };
     act(node, Body::IssueStock(sold)).await;
     let shown = client
         .get_plan(pb::GetPlanRequest { plan_id, consistency: None })

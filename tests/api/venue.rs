@@ -93,7 +93,7 @@ async fn market_terms_and_fee_tiers_can_be_read_back() {
         periods: vec![pb::TradingPeriod { open_minute: 540, close_minute: 1_050 }],
         ..Default::default()
     });
-    let hours = pb::SetTradingHours { market_id, changes, calendar };
+    let hours = pb::SetTradingHours { market_id, changes, calendar, clear: None };
     let rules = Some(pb::AuctionRules {
         extension_seconds: 60,
         extensions_max: 2,
@@ -102,10 +102,10 @@ async fn market_terms_and_fee_tiers_can_be_read_back() {
     });
     let bands = Some(pb::PriceBands { static_band: 100_000, ..Default::default() });
     let rates = Some(pb::FeeRates { maker_fee: 0, taker_fee: 500 });
-    let tier = pb::SetFeeTier { tier: "GOLD".to_owned(), market_id: 0, rates, unit_fees: None };
+    let tier = pb::SetFeeTier { tier: "GOLD".to_owned(), market_id: 0, rates, unit_fees: None, clear: None };
     for body in [
         Body::SetTradingHours(Box::new(hours.clone())),
-        Body::SetAuctionRules(pb::SetAuctionRules { market_id, rules, seed: 7 }),
+        Body::SetAuctionRules(pb::SetAuctionRules { market_id, rules, seed: 7, clear: None }),
         Body::SetPriceBands(pb::SetPriceBands { market_id, bands, clear: None }),
         Body::SetReferencePrice(pb::SetReferencePrice { market_id, price: 1_000, corrects_first_price: false }),
         Body::SuspendMarket(pb::SuspendMarket { market_id, suspended: true }),

@@ -463,8 +463,9 @@ fn books_keep_the_reading_of_their_first_import() {
     let repeated = journal + "2024-01-01,1,50,expenses:c,3\n2024-01-01,1,12,assets:d,-3\n";
     books.assert_fails(&repeated, &["--label", "repeated"], 1, &["--skip-rows 6-7"]);
     let untyped = "Date,Account,Amount\n2024-01-01,Income Tax,5\n2024-01-01,Loan to Ann,5\n2024-01-01,Bank,-10";
-    let options = ["'Income Tax=TYPE'  required", "'Loan to Ann=TYPE'  required", "Bank=TYPE  optional"];
-    books.assert_fails(untyped, &["--label", "types"], 1, &options);
+    let parts =
+        ["no type: Income Tax, Loan to Ann, Bank.", "--type NAME=TYPE", "without one: Income Tax, Loan to Ann\n"];
+    books.assert_fails(untyped, &["--label", "types"], 1, &parts);
 }
 
 #[test]
@@ -472,4 +473,71 @@ fn a_value_that_matches_nothing_gets_a_note() {
     let journal = "Date,Debit account,Credit account,Amount,Status\n2024-03-01,assets:till,equity:owner,5,Parked\n";
     let (code, _, notes) = Books::start().run(journal, &["--value", "Parked=include;Psoted=exclude"]);
     assert!(code == 0 && notes.contains("--value has no effect for \"psoted\":"), "{notes}");
+}
+
+#[test]
+fn every_new_account_requires_a_type_from_api_level_5() {
+    let books = Books::start();
+    let journal = format!("{MOVEMENTS}2025-01-08,Till,Consulting fees,1000.00,\n2025-01-31,Office rent,Till,300.00,\n");
+    let partial = ["--api-level", "5", "--type", "Till=asset", "--type", "Office rent=expense"];
+    books.assert_fails(&journal, &partial, 1, &["no type: Consulting fees.", "--type NAME=TYPE"]);
+    let chart = books.file("accounts.csv", "Code,Name\n10,Till\n40,Consulting fees\n60,Office rent\n");
+    books.assert_fails(&journal, &[&partial[..], &["--accounts", &chart]].concat(), 1, &["no type: Consulting fees."]);
+
+    assert_eq!(books.import(&journal, &[&partial[..], &["--type", "Consulting fees=revenue"]].concat()), [2, 0]);
+    let types = ["Consulting fees", "Office rent"].map(|name| books.account(name).r#type());
+    assert_eq!(types, [api::AccountType::Revenue, api::AccountType::Expense]);
+
+    let tips = format!("{MOVEMENTS}2025-02-01,Till,Tips,5.00,\n");
+    for (level, state) in [("4", "new"), ("5", "existing")] {
+        let (code, _, notes) = books.run(&tips, &["--label", "tips", "--api-level", level]);
+        let note = format!("{state} accounts without a type, which an income statement omits");
+        assert!(code == 0 && notes.contains(&note), "{notes}");
+    }
+}
+
+const OPENING: &str = "2024-06-01,assets:bank,equity:opening,500.00,Opening\n";
+const PLUMBER: &str = "2024-06-10,expenses:repairs,assets:bank,80.00,Plumber\n";
+const LUNCH: &str = "2024-06-20,expenses:food,assets:bank,15.00,Lunch\n";
+
+/// Returns the key of the first transaction that a stopped import reports as removed.
+fn removed_key(books: &Books, journal: &str) -> String {
+    let (_, _, error) = books.run(journal, &[]);
+    let (_, keys) = error.split_once("no longer has them: ").expect(&error);
+    keys.split(' ').next().expect("a key").to_owned()
+}
+
+#[test]
+fn a_row_that_was_removed_from_a_file_without_ids_stops_the_import() {
+    let books = Books::start();
+    assert_eq!(books.import([MOVEMENTS, OPENING, PLUMBER, PLUMBER, LUNCH].concat(), &[]), [4, 0]);
+    let corrected = [MOVEMENTS, OPENING, PLUMBER, LUNCH].concat();
+    let parts = ["no longer has them", "-2 (2024-06-10 \"Plumber\")", "transaction reverse"];
+    books.assert_fails(&corrected, &[], 1, &parts);
+    books.assert_fails(&[MOVEMENTS, OPENING, PLUMBER].concat(), &[], 1, &parts);
+
+    let key = removed_key(&books, &corrected);
+    assert_eq!(books.import(&corrected, &["--value", &format!("{key}=keep")]), [0, 3]);
+    assert_eq!(books.import(&corrected, &["--value", "(removed)=keep"]), [0, 3]);
+    books.dev.ctl(&["transaction", "reverse", &key]);
+    assert_eq!(books.import(&corrected, &[]), [0, 3]);
+    assert_eq!(books.balance("expenses:repairs", ""), 8_000);
+    books.assert_fails(&[MOVEMENTS, OPENING, LUNCH].concat(), &[], 1, &["-1 (2024-06-10 \"Plumber\")"]);
+}
+
+#[test]
+fn an_export_of_a_shorter_period_stops_only_from_api_level_5() {
+    let books = Books::start();
+    let dinner = LUNCH.replace("Lunch", "Dinner");
+    assert_eq!(books.import([MOVEMENTS, OPENING, PLUMBER, LUNCH, &dinner].concat(), &[]), [4, 0]);
+    for (rows, absent) in [
+        ([OPENING, PLUMBER, ""], "\"Lunch\""),
+        ([OPENING, PLUMBER, LUNCH], "\"Dinner\""),
+        ([PLUMBER, LUNCH, dinner.as_str()], "\"Opening\""),
+    ] {
+        let journal = MOVEMENTS.to_owned() + &rows.concat();
+        let (code, _, notes) = books.run(&journal, &[]);
+        assert!(code == 0 && notes.contains("this file does not have") && notes.contains(absent), "{notes}");
+        books.assert_fails(&journal, &["--api-level", "5"], 1, &["no longer has them", absent]);
+    }
 }

@@ -421,3 +421,95 @@ async fn a_batch_is_converted_to_the_unit_of_its_item() {
     firm.import("--bom", &odoo.replace("Glue", "Paste"));
     assert_eq!(firm.import("--bom", &odoo.replace("Glue,1,kg,Resin,8", "Paste,500,g,Resin,4"))["boms_defined"], 0);
 }
+
+/// Returns the credits minus the debits of the plant's `goods_received` and `count_variance`, in cents.
+fn received_and_variance(firm: &Firm) -> [i64; 2] {
+    let report = firm.json("report trial-balance");
+    let net = |row: &Value| row["credit"].as_i64().expect("a credit") - row["debit"].as_i64().expect("a debit");
+    [":goods_received", ":count_variance"].map(|account| {
+        let rows = report["rows"].as_array().expect("rows").iter();
+        rows.filter(|row| row["name"].as_str().is_some_and(|name| name.ends_with(account))).map(net).sum::<i64>()
+    })
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn the_surplus_of_a_stocktake_is_count_variance() {
+    let firm = Firm::start(LEVEL_NEWEST).await;
+    let list = |bolts: u32, nuts: u32| format!("Part,Qty,Unit cost\nBOLT,{bolts},2.00\nNUT,{nuts},2.00\n");
+    firm.import("--stock", &list(100, 100));
+    assert_eq!(received_and_variance(&firm), [40_000, 0]);
+    firm.import("--stock", &list(110, 90));
+    assert_eq!(received_and_variance(&firm), [40_000, 0]);
+
+    // An item that had run out is not new to the plant.
+    firm.import("--api-level 5 --stock", &list(0, 90));
+    firm.import("--api-level 5 --stock", &list(5, 90));
+    assert_eq!(received_and_variance(&firm), [40_000, -21_000]);
+
+    firm.stops("--value (stock)=new --stock", &list(6, 90), "opening or count");
+    firm.import("--value (stock)=opening --stock", &list(6, 90));
+    assert_eq!(received_and_variance(&firm), [40_200, -21_000]);
+    firm.import("--value (stock)=count --unknown-parts add --stock", "Part,Qty,Unit cost\nPIN,3,1.00\n");
+    assert_eq!(received_and_variance(&firm), [40_200, -20_700]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_further_location_has_opening_stock_only_below_api_level_5() {
+    let firm = Firm::start(LEVEL_NEWEST).await;
+    let list = |location: &str| format!("Part,Location,Qty,Unit cost\nBOLT,{location},10,2.00\n");
+    let options = "--unknown-locations add --value (default-location)=keep --stock";
+    firm.import(options, &list("North"));
+    firm.import(options, &list("South"));
+    assert_eq!(received_and_variance(&firm), [4_000, 0]);
+    firm.import(&format!("--api-level 5 {options}"), &list("East"));
+    assert_eq!(received_and_variance(&firm), [4_000, 2_000]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn every_count_of_a_lot_tracked_item_names_a_lot_at_api_level_5() {
+    let firm = Firm::start(LEVEL_NEWEST).await;
+    let options = "--api-level 5 --lot-tracked --unknown-parts add --stock";
+    let lots = |item: &str| {
+        let all = firm.table("inventory lots --plant WORKS", "item,lot,quantity");
+        all.into_iter().filter(|row| row.starts_with(item)).collect::<Vec<_>>()
+    };
+    for quantity in [5, 8] {
+        firm.import(options, &format!("Part,Qty,Unit cost\nOIL,{quantity},2.00\n"));
+        assert_eq!(lots("OIL"), [format!("OIL,NO-LOT,{quantity}")]);
+    }
+
+    firm.import(options, "Part,Lot,Qty\nWAX,A,3\nWAX,B,4\n");
+    firm.stops(options, "Part,Qty\nWAX,6\n", "which lots differ");
+    assert_eq!(firm.import(options, "Part,Qty\nWAX,7\n")["balances_counted"], 1);
+    assert_eq!(lots("WAX"), ["WAX,A,3", "WAX,B,4"]);
+    firm.import(options, "Part,Qty\nWAX,0\n");
+    assert_eq!(firm.level("WAX", "on_hand"), 0);
+
+    // A count has the same key at every API level.
+    let first = "Part,Qty\nTAR,9\n";
+    firm.import("--lot-tracked --unknown-parts add --stock", first);
+    firm.import(options, "Part,Qty\nTAR,4\n");
+    assert_eq!(firm.import(options, first)["balances_counted"], 0);
+    assert_eq!(firm.level("TAR", "on_hand"), 4);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn questions_are_shortened_unless_the_output_is_json() {
+    let firm = Firm::start(LEVEL_NEWEST).await;
+    let error = |format: &str| {
+        let output = firm.run(&format!("{format} production import --plant WORKS --stock list.csv"));
+        assert_eq!(output.status.code(), Some(1));
+        String::from_utf8(output.stderr).expect("UTF-8")
+    };
+    let answers = |error: &str| error.lines().filter(|line| line.starts_with("    --")).count();
+    firm.write("list.csv", "Part,Qty,Zork\nA,4,7\nB,1,9\n");
+    let (short, full) = (error(""), error("--output json"));
+    let first_question = short.split("\n2. ").next().expect("a question");
+    assert!(answers(first_question) == 3 && first_question.contains("--ignore-columns Zork"), "{short}");
+    assert!(answers(&full) > 10 && !full.contains("more with"), "{full}");
+
+    firm.write("list.csv", "Part,Qty,Status\nA,1,Q1\nB,1,Q2\nC,2,Q3\n");
+    let (short, full) = (error(""), error("--output json"));
+    assert!(short.contains(r#""Q1" is unknown. The same applies to 2 more: "Q2", "Q3""#), "{short}");
+    assert!(!short.contains("Q3=blocked") && full.contains("--value Q3=blocked"), "{short}{full}");
+}

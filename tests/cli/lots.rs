@@ -253,8 +253,14 @@ async fn a_recall_follows_serial_numbers_and_any_number_of_movements() {
     shop.receive("PIN", 2_400, "");
     shop.receive("GLUE", 1_200, "--lot BAD");
     let work_order_id = shop.order("--product BOX --quantity 1200", &["release", "issue"]);
-    let complete =
-        |serial| api::CompleteWorkOrder { work_order_id, good: 1, lot: format!("S-{serial}"), scrap: 0, loss: 0 };
+    let complete = |serial| api::CompleteWorkOrder {
+        work_order_id,
+        good: 1,
+        lot: format!("S-{serial}"),
+        scrap: 0,
+        loss: 0,
+        missing_issues: 0,
+    };
     shop.submit((0..1_200).map(complete).map(Body::CompleteWorkOrder)).await;
     assert_eq!(shop.json("inventory recall --asset GLUE --lot BAD")["lots"].as_array().map(Vec::len), Some(1_201));
 

@@ -223,7 +223,8 @@ async fn generated_stubs_set_and_edit_a_calendar_like_ctl() {
         holidays: [vec!["2020-01-06".to_owned()], holidays].concat(),
         ..Default::default()
     });
-    let set = Body::SetTradingHours(Box::new(pb::SetTradingHours { market_id, changes: Vec::new(), calendar }));
+    let set =
+        Body::SetTradingHours(Box::new(pb::SetTradingHours { market_id, changes: Vec::new(), calendar, clear: None }));
     let first = venue.execute("set", set.clone()).await;
     assert_eq!(first.rejection, 0);
     assert_eq!(first.past_dates, ["2020-01-06"]);

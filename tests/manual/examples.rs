@@ -79,13 +79,15 @@ fn is_equivalent(expected: &str, actual: &str) -> bool {
 
 /// Runs a step and returns its output. The ledger may reject the step's command only if the page shows output for that
 /// command.
-fn execute(dev: &Dev, Step { command, output }: &Step) -> String {
+fn execute(dev: &Dev, exported: &[(String, String)], Step { command, output }: &Step) -> String {
     let line = command.replace("\\\n", " ");
     // Every second piece is between double quotes, and is one argument.
     let words = |(index, piece)| if index % 2 == 1 { vec![piece] } else { str::split_whitespace(piece).collect() };
     let arguments: Vec<&str> = line.split('"').enumerate().flat_map(words).take_while(|word| *word != "#").collect();
     assert_eq!(arguments[0], "counterfoil", "{command}");
-    let (code, stdout, stderr) = dev.run(&arguments[1..]);
+    let ended = dev.command(&arguments[1..]).envs(exported.iter().cloned()).output().expect("the binary runs");
+    let [stdout, stderr] = [ended.stdout, ended.stderr].map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
+    let code = ended.status.code().unwrap_or(-1);
     assert!(code == 0 || code == 3 && !output.is_empty(), "{command}: exit code {code}\n{stdout}{stderr}");
     stdout + &stderr
 }
@@ -96,7 +98,7 @@ fn run_page(path: &str) -> (usize, usize) {
     let mut dev = Dev::start(directory.path(), free_ports());
     let path = root().join(path);
     let mut parts = parse(&std::fs::read_to_string(&path).expect("the page"));
-    let (mut commands, mut killed) = (0, Vec::new());
+    let (mut commands, mut killed, mut exported) = (0, Vec::new(), Vec::new());
     for part in &mut parts {
         let Part::Console(steps) = part else { continue };
         for step in steps {
@@ -104,7 +106,11 @@ fn run_page(path: &str) -> (usize, usize) {
                 killed.push(dev.kill_leader());
                 continue;
             }
-            let actual = execute(&dev, step);
+            if let Some((name, value)) = step.command.strip_prefix("export ").and_then(|it| it.split_once('=')) {
+                exported.push((name.to_owned(), value.to_owned()));
+                continue;
+            }
+            let actual = execute(&dev, &exported, step);
             commands += 1;
             if !step.output.is_empty() && !is_equivalent(&step.output, &actual) {
                 assert!(is_updating(), "{}\nexpected:\n{}actual:\n{actual}", step.command, step.output);
@@ -138,7 +144,7 @@ fn every_command_in_the_readme_runs_as_typed() {
             let options: Vec<&str> = options.split_whitespace().take_while(|word| *word != "#").collect();
             dev = Some(Dev::start_with(directory.path(), port, &options));
         } else {
-            execute(dev.as_ref().expect("a cluster is started first"), &Step { command, output: String::new() });
+            execute(dev.as_ref().expect("a cluster is started first"), &[], &Step { command, output: String::new() });
         }
     }
     assert!(count >= 3, "only {count} commands were found");

@@ -22,15 +22,6 @@ const DEFAULTS_OF_NEW_ITEMS: [&str; 4] = [
     "ctl production item define --safety-stock is 0 if left out",
 ];
 
-/// Released defaults that `ctl` supplies in place of the parser, because they apply only below API level 5.
-const DEFAULTS_BELOW_API_LEVEL_5: [&str; 5] = [
-    "ctl account set-asset --credit-limit is 0 if left out",
-    "ctl account set-limits --open-max is 0 if left out",
-    "ctl account set-limits --order-max is 0 if left out",
-    "ctl account set-limits --position-max is 0 if left out",
-    "ctl market bands --auction is 0 if left out",
-];
-
 fn field(field: &FieldDescriptor) -> String {
     let (message, name, number, kind) = (field.parent_message(), field.name(), field.number(), field.kind());
     let label = match field.containing_oneof() {
@@ -126,8 +117,7 @@ fn commands_keep_their_options() {
     command("", &Cli::command(), &mut names);
     names.remove("");
     for (release, released) in pinned("command-line.txt", &names) {
-        let is_moved = |line: &str| DEFAULTS_OF_NEW_ITEMS.contains(&line) || DEFAULTS_BELOW_API_LEVEL_5.contains(&line);
-        let must_remain = |line: &&String| !line.contains(REQUIRES) && !is_moved(line.as_str());
+        let must_remain = |line: &&String| !line.contains(REQUIRES) && !DEFAULTS_OF_NEW_ITEMS.contains(&line.as_str());
         let removed: Vec<&String> = released.difference(&names).filter(must_remain).collect();
         assert!(removed.is_empty(), "{release}: removed or changed: {removed:#?}");
         let is_released =

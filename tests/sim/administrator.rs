@@ -90,7 +90,7 @@ pub async fn run_administrator(notes: Arc<SharedState>, nodes: u64, clients: u64
         }
         if warden.client.has_feature_level(5).await.is_ok_and(|has| has) {
             let limits = Some(api::RateLimits { commands_per_second: Some(0), reads_per_second: None });
-            let set = api::SetRateLimits { principal: format!("client{number}"), limits };
+            let set = api::SetRateLimits { principal: format!("client{number}"), limits, clear: None };
             warden.retry_until_ok(Body::SetRateLimits(set)).await?;
         }
         warden.retry_until_ok(Body::RemoveToken(api::RemoveToken { token_id })).await?;

@@ -11,7 +11,23 @@ import pytest
 from counterfoil import Command
 from counterfoil.codec import Codec
 from counterfoil.facts import Facts
-from counterfoil.messages import PostPending, PriceBands, SetAccountAsset, SetPriceBands, SetTradingLimits, TradingLimits
+from counterfoil.messages import (
+    Capacity,
+    DayCapacity,
+    DefineItem,
+    PostPending,
+    PriceBands,
+    RateLimits,
+    SetAccountAsset,
+    SetCalendar,
+    SetPriceBands,
+    SetRateLimits,
+    SetStockPolicy,
+    SetTradingLimits,
+    SetWorkCentre,
+    StockPolicy,
+    TradingLimits,
+)
 from counterfoil.v1 import commands_pb2
 
 
@@ -49,6 +65,19 @@ def test_only_a_given_zero_clears_a_setting() -> None:
     ]
     with pytest.raises(ValueError, match="omit it to keep the value"):
         encode(SetTradingLimits(account_id=7, asset_id=1, limits=TradingLimits(order_max=0)))
+
+
+def test_every_kind_of_setting_distinguishes_zero_from_an_omission() -> None:
+    assert cleared(DefineItem(asset_id=1, currency_asset_id=1)) == []
+    assert cleared(DefineItem(asset_id=1, currency_asset_id=1, lead_days=0, phantom=False)) == ["lead_days", "phantom"]
+    assert cleared(SetCalendar(plant_id=1, weekdays=31)) == []
+    assert cleared(SetCalendar(plant_id=1, weekdays=31, holidays=())) == ["holidays"]
+    assert cleared(SetStockPolicy(plant_id=1, item_id=1, policy=StockPolicy(maximum=5))) == []
+    assert cleared(SetStockPolicy(plant_id=1, item_id=1, policy=StockPolicy(from_location_id=0))) == ["from_location_id"]
+    assert cleared(SetWorkCentre(plant_id=1, capacity=Capacity(days=[DayCapacity(on_day=1)]))) == []
+    assert cleared(SetWorkCentre(plant_id=1, capacity=Capacity(seconds_per_day=0))) == ["seconds_per_day"]
+    # An optional field sends its zero.
+    assert cleared(SetRateLimits(principal="ann", limits=RateLimits(reads_per_second=0))) == []
 
 
 def test_a_decoded_setting_has_its_plain_type() -> None:

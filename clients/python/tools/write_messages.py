@@ -43,12 +43,14 @@ from typing import Literal, TypeAlias
 
 from .enums import OpenEnum
 from .fields import (
+    NO_LIST_GIVEN,
     NOT_GIVEN,
     Bytes,
     BytesOrNone,
     Copyable,
     Date,
     Duration,
+    DurationSetting,
     Exact,
     ExactOrNone,
     LegAmounts,
@@ -59,9 +61,18 @@ from .fields import (
     Reference,
     ReferenceList,
     ReferenceOrNone,
+    ReferenceSetting,
     Timestamp,
 )
 '''
+
+# The converter of a setting that can be omitted, by the converter of its kind of value.
+SETTING_CONVERTERS = {
+    "Exact": "Copyable",
+    "Duration": "DurationSetting",
+    "Lifetime": "LifetimeSetting",
+    "Reference": "ReferenceSetting",
+}
 
 # Durations for which 0 means no time. In the others it can mean "never", so they refuse `timedelta(0)`.
 PLAIN_DURATIONS = {"random_end_seconds", "run_seconds", "seconds_per_day", "setup_seconds", "working_seconds"}
@@ -98,9 +109,10 @@ class Writer:
                 return "Copyable", "Copyable()"
             strict = ", strict=True" if message in ZERO_IS_ERROR else ""
             return "NonZero", f'NonZero("{meaning}"{strict})'
-        is_setting = option(field, "kept_if_omitted")
+        # An optional field and a message already distinguish an omission, as `None`.
+        is_setting = option(field, "kept_if_omitted") and (is_repeated(field) or not is_optional(field))
         if converter and is_setting:
-            converter = {"Exact": "Copyable", "Lifetime": "LifetimeSetting"}[converter]
+            converter = SETTING_CONVERTERS[converter]
         if converter:
             return converter, f"{converter}()"
         if field.type == Proto.TYPE_MESSAGE:
@@ -110,10 +122,10 @@ class Writer:
             default = f"{name}.UNSPECIFIED"
         else:
             name, default = SCALARS.get(field.type, WHOLE_NUMBER)
+        if is_repeated(field):
+            return f"Sequence[{name}]", "NO_LIST_GIVEN" if is_setting else "()"
         if is_setting:
             return name, "NOT_GIVEN"
-        if is_repeated(field):
-            return f"Sequence[{name}]", "()"
         return (f"{name} | None", "None") if is_optional(field) else (name, default)
 
     def message(self, name: str) -> Iterator[str]:

@@ -166,7 +166,13 @@ async fn concurrent_returns_take_no_more_of_a_lot_than_the_purchase_delivered() 
         node.accept(command(Body::PlacePurchaseOrder(order))).await.position.expect("a position").sequence;
     let deliver = |quantity, lot: &str| {
         let receipt = Some(pb::PurchaseReceipt { from_account_id: SUPPLIER, lot: lot.to_owned() });
-        Body::ReceivePurchase(pb::ReceivePurchase { purchase_id, quantity, receipt })
+        Body::ReceivePurchase(pb::ReceivePurchase {
+            purchase_id,
+            quantity,
+            receipt,
+            earlier_receipt_sequence: 0,
+            refuse_ambiguous: false,
+        })
     };
     let give_back = |lot: &str| {
         let reason = "LUMPS".to_owned();

@@ -239,14 +239,28 @@ impl Generator<'_> {
         let (location_id, other) = (self.rng.pick(&LOCATIONS).0, self.rng.pick(&LOCATIONS).0);
         let (asset_id, quantity, lot) = (GLUE, 1 + self.rng.below(3), String::new());
         let body = match self.rng.below(3) {
-            0 => Body::IssueStock(pb::IssueStock { location_id, asset_id, quantity, to_account_id: BOB, lot }),
+            0 => Body::IssueStock(pb::IssueStock {
+                location_id,
+                asset_id,
+                quantity,
+                to_account_id: BOB,
+                lot,
+                order_line: None,
+            }),
             1 => {
                 let (from_location_id, to_location_id) = (location_id, other);
                 Body::MoveStock(pb::MoveStock { from_location_id, to_location_id, asset_id, quantity, lot })
             }
             _ => {
                 let (counted, reason) = (400 + self.rng.below(50), "COUNT".to_owned());
-                Body::CountStock(pb::CountStock { location_id, asset_id: WHEEL, counted, lot, reason })
+                Body::CountStock(pb::CountStock {
+                    location_id,
+                    asset_id: WHEEL,
+                    counted,
+                    lot,
+                    reason,
+                    require_lot: false,
+                })
             }
         };
         self.send(body).await;

@@ -26,6 +26,8 @@ pub struct Objects {
     pub work_order: u64,
     pub plan: u64,
     pub purchase: u64,
+    /// The sequence of a receipt of stock.
+    pub receipt: u64,
 }
 
 /// Builds the sample request of an RPC.
@@ -177,7 +179,13 @@ fn venue_commands(objects: &Objects) -> Vec<Body> {
         Body::AmendMarket(pb::AmendMarket { market_id, lot: Some(1), ..Default::default() }),
         Body::CancelMarketOrders(pb::CancelMarketOrders { market_id: DELISTED_MARKET }),
         Body::DelistMarket(pb::DelistMarket { market_id: DELISTED_MARKET }),
-        Body::SetFeeTier(pb::SetFeeTier { tier: "GOLD".to_owned(), market_id, rates: None, unit_fees: None }),
+        Body::SetFeeTier(pb::SetFeeTier {
+            tier: "GOLD".to_owned(),
+            market_id,
+            rates: None,
+            unit_fees: None,
+            clear: None,
+        }),
         Body::AssignFeeTier(pb::AssignFeeTier { account_id, tier: String::new() }),
         Body::UpdateGatewaySession(pb::UpdateGatewaySession {
             name: "fix:ANN".to_owned(),
@@ -281,8 +289,19 @@ pub fn every_command(objects: &Objects) -> Vec<Body> {
             name: Some("Wheel".to_owned()),
             ..Default::default()
         })),
-        Body::SetStockPolicy(pb::SetStockPolicy { plant_id: PLANT, item_id: WHEEL, location_id: 0, policy: None }),
-        Body::SetWorkCentre(pb::SetWorkCentre { plant_id: PLANT, work_centre: "PRESS".to_owned(), capacity: None }),
+        Body::SetStockPolicy(pb::SetStockPolicy {
+            plant_id: PLANT,
+            item_id: WHEEL,
+            location_id: 0,
+            policy: None,
+            clear: None,
+        }),
+        Body::SetWorkCentre(pb::SetWorkCentre {
+            plant_id: PLANT,
+            work_centre: "PRESS".to_owned(),
+            capacity: None,
+            clear: None,
+        }),
         Body::DefineBom(pb::DefineBom {
             product_id: CART,
             version: 3,
@@ -349,7 +368,11 @@ pub fn every_command(objects: &Objects) -> Vec<Body> {
             ..Default::default()
         }),
         Body::ReleaseWorkOrder(pb::ReleaseWorkOrder { work_order_id, partial: false }),
-        Body::SetWorkOrder(pb::SetWorkOrder { work_order_id, change: pb::WorkOrderChange::Hold.into() }),
+        Body::SetWorkOrder(pb::SetWorkOrder {
+            work_order_id,
+            change: pb::WorkOrderChange::Hold.into(),
+            unused_materials: 0,
+        }),
         Body::IssueMaterials(pb::IssueMaterials { work_order_id, materials: Vec::new() }),
         Body::ReturnMaterials(pb::ReturnMaterials {
             work_order_id,
@@ -422,6 +445,12 @@ pub fn every_command(objects: &Objects) -> Vec<Body> {
             lot: "G-1".to_owned(),
             reason: "tested".to_owned(),
         }),
+        Body::CorrectPrice(pb::CorrectPrice {
+            goods: Some(pb::correct_price::Goods::ReceiptSequence(objects.receipt)),
+            price: Some(pb::ExactPrice { amount: 21, millionths: 0, per_quantity: 50 }),
+            reason: "INV-1".to_owned(),
+        }),
+        Body::CancelMovement(pb::CancelMovement { movement_sequence: objects.receipt, reason: "typo".to_owned() }),
         Body::RevalueStock(pb::RevalueStock {
             plant_id: PLANT,
             item_id: WHEEL,
@@ -438,14 +467,20 @@ pub fn every_command(objects: &Objects) -> Vec<Body> {
             orders: vec![to_firm],
             ..Default::default()
         }),
-        Body::ReceivePurchase(pb::ReceivePurchase { purchase_id, quantity: 1, receipt: None }),
+        Body::ReceivePurchase(pb::ReceivePurchase {
+            purchase_id,
+            quantity: 1,
+            receipt: None,
+            earlier_receipt_sequence: 0,
+            refuse_ambiguous: false,
+        }),
         Body::LinkPurchase(pb::LinkPurchase { purchase_id, client_order_id: id(77) }),
         Body::SetRole(pb::SetRole { principal: grantee(), right, granted: true }),
         Body::SuspendPrincipal(pb::SuspendPrincipal { principal: grantee(), suspended: false }),
         Body::AddToken(pb::AddToken { principal: grantee(), secret_hash: vec![1; 32].into(), ..Default::default() }),
         Body::RemoveToken(pb::RemoveToken { token_id: id(78) }),
         Body::SetKeyWindow(pb::SetKeyWindow { seconds: 0 }),
-        Body::SetRateLimits(pb::SetRateLimits { principal: grantee(), limits: None }),
+        Body::SetRateLimits(pb::SetRateLimits { principal: grantee(), limits: None, clear: None }),
         Body::ReverseTransfer(pb::ReverseTransfer {
             original_id: id(79),
             transfer: Some(pb::Transfer {

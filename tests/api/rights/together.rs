@@ -17,7 +17,13 @@ pub type CompoundPermissions = BTreeMap<String, Vec<pb::Right>>;
 
 pub async fn together(node: &TestNode, pki: &TestPki, objects: &Objects) -> CompoundPermissions {
     let receipt = Some(pb::PurchaseReceipt { from_account_id: SUPPLIER, ..Default::default() });
-    let receive = pb::ReceivePurchase { purchase_id: objects.purchase, quantity: 1_000_000, receipt };
+    let receive = pb::ReceivePurchase {
+        purchase_id: objects.purchase,
+        quantity: 1_000_000,
+        receipt,
+        earlier_receipt_sequence: 0,
+        refuse_ambiguous: false,
+    };
     let forms = [("ReceivePurchase with a receipt".to_owned(), Body::ReceivePurchase(receive))];
     let bodies = forms.into_iter().chain(every_command(objects).into_iter().map(|body| (kind(&body), body)));
     let mut found = CompoundPermissions::new();

@@ -104,10 +104,14 @@ async fn corrections_tiers_and_auction_rules_reveal_nothing_private() {
     let node = cluster.only();
     let [ann, public, fees] = principals(node, &pki).await;
     let (tier, rates) = (|| "GOLD".to_owned(), Some(pb::FeeRates { maker_fee: 500, taker_fee: 500 }));
-    act(node, Body::SetFeeTier(pb::SetFeeTier { tier: tier(), market_id: MARKET, rates, unit_fees: None })).await;
+    act(
+        node,
+        Body::SetFeeTier(pb::SetFeeTier { tier: tier(), market_id: MARKET, rates, unit_fees: None, clear: None }),
+    )
+    .await;
     act(node, Body::AssignFeeTier(pb::AssignFeeTier { account_id: BOB, tier: tier() })).await;
     let rules = Some(pb::AuctionRules { random_end_seconds: 30, ..Default::default() });
-    act(node, Body::SetAuctionRules(pb::SetAuctionRules { market_id: MARKET, rules, seed: 77 })).await;
+    act(node, Body::SetAuctionRules(pb::SetAuctionRules { market_id: MARKET, rules, seed: 77, clear: None })).await;
     node.accept(sell(BOB, 10, 1_000)).await;
     node.accept(buy(ANN, 10, 1_000)).await;
     let trades = node.queries().list_trades(pb::ListTradesRequest { market_id: MARKET, ..Default::default() }).await;
@@ -137,7 +141,7 @@ async fn corrections_tiers_and_auction_rules_reveal_nothing_private() {
             .await;
         assert_eq!(tickers.expect("a list").into_inner().tickers.len(), usize::from(!is_buyer));
     }
-    let without_seed = Event::AuctionRulesSet(pb::SetAuctionRules { market_id: MARKET, rules, seed: 0 });
+    let without_seed = Event::AuctionRulesSet(pb::SetAuctionRules { market_id: MARKET, rules, seed: 0, clear: None });
     assert!(events(node, &node.channel).await.contains(&without_seed), "not even an administrator sees the seed");
     cluster.stop().await;
 }

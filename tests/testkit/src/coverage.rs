@@ -146,6 +146,8 @@ impl Coverage {
                 | EventBody::PurchasePriced(_)
                 | EventBody::StockValued(_)
                 | EventBody::StockRevalued(_)
+                | EventBody::PriceCorrected(_)
+                | EventBody::PurchaseRestored(_)
                 | EventBody::ValueCarriedOver(_)
                 | EventBody::LegReversed(_)
                 | EventBody::LegRejected(_)
@@ -338,7 +340,9 @@ pub fn interesting_in_production() -> Vec<String> {
     ]
     .map(str::to_owned)
     .to_vec();
-    names.extend(StockMoveKind::ALL.iter().map(|kind| format!("StockMoved {kind:?}")));
+    // The reference model leaves cancellations to the model in `documents`.
+    let kinds = StockMoveKind::ALL.iter().filter(|kind| **kind != StockMoveKind::Cancellation);
+    names.extend(kinds.map(|kind| format!("StockMoved {kind:?}")));
     names.extend(WorkOrderChange::ALL.iter().map(|change| format!("WorkOrderChanged {change:?}")));
     names
 }

@@ -408,6 +408,7 @@ impl Fold {
             | EventBody::CustomerOrderPlaced(_)
             | EventBody::PurchaseOrdered(_)
             | EventBody::PurchaseConfirmed(_)
+            | EventBody::PurchaseRestored(_)
             | EventBody::PurchaseReturned(_) => {
                 self.planning_event(sequence, body);
                 expect(postings, &[]);
@@ -431,6 +432,7 @@ impl Fold {
             }
             EventBody::StockValued(_)
             | EventBody::StockRevalued(_)
+            | EventBody::PriceCorrected(_)
             | EventBody::ValueCarriedOver(_)
             | EventBody::ReceiptTermsSet(_)
             | EventBody::PurchasePriced(_) => expect(postings, &[]),

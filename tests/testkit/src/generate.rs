@@ -3,6 +3,7 @@
 mod access;
 mod accounting;
 mod calendar;
+mod documents;
 mod gateway;
 mod inventory;
 mod master_data;

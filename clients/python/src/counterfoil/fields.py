@@ -43,6 +43,13 @@ class OmittedNumber(int):
 NOT_GIVEN: Any = OmittedNumber()
 
 
+class OmittedList(tuple[Any, ...]):
+    """The value of an omitted setting that is a list. It equals the empty tuple."""
+
+
+NO_LIST_GIVEN: Any = OmittedList()
+
+
 def integer(value: Any, name: str) -> int:
     """Returns `value` as an int. Raises TypeError for a bool, a float or any other type that is not an integer."""
     if isinstance(value, bool) or not hasattr(value, "__index__"):
@@ -221,6 +228,12 @@ class ReferenceOrNone(Reference):
     _default = None
 
 
+class ReferenceSetting(Reference):
+    """Like `Reference`, for a setting that can be omitted."""
+
+    _default = NOT_GIVEN
+
+
 class ReferenceList(_Field[Iterable[int | str], Any]):
     """Like `Reference`, for a list."""
 
@@ -273,13 +286,17 @@ class Lifetime(Duration):
         return super()._convert(value)
 
 
-class LifetimeSetting(Lifetime):
-    """Like `Lifetime`, for a setting that can be omitted."""
+class DurationSetting(Duration):
+    """Like `Duration`, for a setting that can be omitted."""
 
     _default = NOT_GIVEN
 
     def _convert(self, value: int | timedelta | None) -> int:
         return self._default if value is None or isinstance(value, OmittedNumber) else super()._convert(value)
+
+
+class LifetimeSetting(DurationSetting, Lifetime):
+    """Like `Lifetime`, for a setting that can be omitted."""
 
 
 class FrozenDict(dict[str, str]):

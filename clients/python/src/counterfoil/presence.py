@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from functools import cache
 from typing import Any
 
-from .fields import OMITTED, OmittedNumber
+from .fields import OMITTED, OmittedList, OmittedNumber
 from .notations import option
 
 _SINCE = 5
@@ -19,7 +19,8 @@ _SINCE = 5
 @cache
 def presence_fields(descriptor: Any) -> tuple[Any, ...]:
     """Returns the fields of a message for which a zero differs from an omission."""
-    return tuple(it for it in descriptor.fields if option(it, "kept_if_omitted") or option(it, "all_if_omitted"))
+    fields = (it for it in descriptor.fields if not it.has_presence)
+    return tuple(it for it in fields if option(it, "kept_if_omitted") or option(it, "all_if_omitted"))
 
 
 def has_presence_rules(descriptor: Any) -> bool:
@@ -47,11 +48,12 @@ def state_presence(value: Any, encoded: Any, api_level: int | None) -> None:
 
 def _is_given_zero(value: Any, encoded: Any, field: Any) -> bool:
     given = getattr(value, field.name, None)
-    return not (getattr(encoded, field.name) or given is None or given is OMITTED or isinstance(given, OmittedNumber))
+    is_omitted = given is None or given is OMITTED or isinstance(given, (OmittedNumber, OmittedList))
+    return not (is_omitted or getattr(encoded, field.name))
 
 
 def _zero_settings(value: Any, encoded: Any) -> Iterator[str]:
     yield from (field.name for field in presence_fields(encoded.DESCRIPTOR) if _is_given_zero(value, encoded, field))
     for field, inner in encoded.ListFields():
-        if field.message_type:
+        if field.message_type and field.has_presence:
             yield from _zero_settings(getattr(value, field.name), inner)

@@ -52,6 +52,9 @@ pub enum Change {
     /// An income statement omits only marked closing entries. Previously it also omitted each entry that emptied revenue
     /// and expense accounts into equity.
     ClosingEntriesMarked,
+    /// Stock commands are rejected where the ledger would have to guess a lot, a receipt, or what happened to a work order's
+    /// materials. A return reopens the demand of its delivery. An import requires every account's type.
+    DocumentsNamed,
 }
 
 impl Change {
@@ -67,7 +70,7 @@ impl Change {
             | Self::CurrencyScaleRequired
             | Self::ImportsStopAtExtras
             | Self::ImportsFollowCalendar => 4,
-            Self::IdempotencyKeyChecked | Self::FieldPresence | Self::ClosingEntriesMarked => 5,
+            Self::IdempotencyKeyChecked | Self::FieldPresence | Self::ClosingEntriesMarked | Self::DocumentsNamed => 5,
         }
     }
 }

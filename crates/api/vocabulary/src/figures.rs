@@ -92,9 +92,11 @@ tagged! {
         32 => UnknownName(AccountName),
         /// The account that has to confirm the trade report.
         33 => WaitingFor(AccountId),
-        /// The event that cancelled the trade.
+        /// The event that cancelled the trade or the stock movement.
         34 => CancelledAt(Sequence),
         /// The correction that replaced the trade.
         35 => ReplacedBy(Sequence),
+        /// The later movement that prevents a cancellation.
+        36 => LaterMovement(Sequence),
     }
 }

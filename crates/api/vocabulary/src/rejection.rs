@@ -347,6 +347,22 @@ numbered! {
         NotionalBelowMin = 200,
         /// The partly filled order has another maximum fee than its account has now. Cancel it, and enter a new order.
         MaximumFeeChanged = 201,
+        /// The event is not a stock movement that this command can refer to.
+        UnknownMovement = 202,
+        /// The movement has been cancelled.
+        MovementCancelled = 203,
+        /// A later movement has used the goods or their cost, or has counted them. Cancel that one first.
+        LaterMovementStands = 204,
+        /// The movement precedes feature level 5, or too many later movements have followed it.
+        MovementTooOld = 205,
+        /// The supplier's unassigned receipts are not exactly this quantity. Name the receipt.
+        ReceiptRequired = 206,
+        /// The finished units require materials that have not been issued. Issue them, or specify what is to happen.
+        MaterialsNotIssued = 207,
+        /// The work order holds materials that no finished unit has used. Return them, or specify what is to happen.
+        MaterialsUnused = 208,
+        /// The demand line is for another item or another customer, or the goods do not leave the plant.
+        NotTheOrderLine = 209,
     }
 }
 

@@ -194,6 +194,11 @@ pub enum Rule {
     TenantTotals,
     /// A pending transfer stays known for the key window after it ends. Previously the window counted from its creation.
     TransfersAgeFromEnd,
+    /// An undo reopens the demand lines that its original recorded (`plants/filled_lines.rs`), and a purchase is assigned only
+    /// its supplier's receipts. A stock movement records what its cancellation requires.
+    DocumentsRecorded,
+    /// A lot that expires after its issue to a work order does not block the order's products.
+    ExpiryCheckedAtIssue,
 }
 
 impl Rule {
@@ -258,7 +263,9 @@ impl Rule {
             | Self::ForcePassesFreezes
             | Self::Deficits
             | Self::TenantTotals
-            | Self::TransfersAgeFromEnd => 5,
+            | Self::TransfersAgeFromEnd
+            | Self::DocumentsRecorded
+            | Self::ExpiryCheckedAtIssue => 5,
         }
     }
 }

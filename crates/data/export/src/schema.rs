@@ -282,7 +282,7 @@ const TRADES: Definition = table! {
 const STOCK_MOVEMENTS: Definition = table! {
     "stock_movements" "One row for each movement of goods by a stock command or a work order. Goods that move by a \
     transfer or a trade are in `transactions` or `trades`."
-    kind: Text = "`receipt`, `issue`, `adjustment`, `count`, `scrap`, `move`, `return`, `disassembly` or `work_order`.",
+    kind: Text = "`receipt`, `issue`, `adjustment`, `count`, `scrap`, `move`, `return`, `disassembly`, `cancellation` or `work_order`.",
     from_account_id: AccountId null = "The account that the goods left.",
     from_account: Text null = "Its name.",
     to_account_id: AccountId null = "The account that received the goods.",

@@ -121,7 +121,7 @@ impl PreparedBooks {
         let mut reversals = earlier::Reversals::new();
         if let Some(sheet) = journal {
             (transactions, reversals) =
-                earlier::remove_imported(client, transactions, &unposted, &sheet, &chart, options).await?;
+                earlier::remove_imported(client, transactions, &unposted, &sheet, &chart, options, notes).await?;
         }
         let already_imported = in_file - transactions.len();
         let mut books = Self {
@@ -147,7 +147,10 @@ impl PreparedBooks {
             notes.extend(difference.take_if(|_| options.transactions.is_none()).map(|question| question.text));
             unless_open(Ok(()), Vec::from_iter(difference))?;
         }
-        books.note_new_accounts(notes);
+        if options.reading.has_level_5() {
+            books.check_types()?;
+        }
+        books.note_accounts(notes);
         books.check_permissions()?;
         books.check_account_states()?;
         books.check_periods(client).await?;
@@ -186,7 +189,7 @@ impl PreparedBooks {
         self.totals(client).await.map_err(|error| after_completion(&error))
     }
 
-    fn note_new_accounts(&self, notes: &mut Vec<String>) {
+    fn note_accounts(&self, notes: &mut Vec<String>) {
         use api::AccountType::Unspecified;
         let mut note = |remark: &str, applies: fn(&Account) -> bool| {
             let names = listed(self.new_accounts().filter(|it| applies(it)).map(|account| &account.name), ", ");
@@ -196,8 +199,14 @@ impl PreparedBooks {
             "new accounts found only in transactions, with the type from their rows, --type or their first segment",
             |it| it.line.is_none() && it.open.r#type() != Unspecified,
         );
-        note("new accounts without a type (--type SEGMENT=TYPE sets one)", |it| it.open.r#type() == Unspecified);
+        note("new accounts without a type, which an income statement omits (--type NAME=TYPE sets one)", |it| {
+            it.open.r#type() == Unspecified
+        });
         note("new issuers, which may permanently go below zero", |it| it.open.issuer);
+        let existing = self.existing.iter().flatten().filter_map(|it| it.account.as_ref());
+        let names = list(existing.filter(|it| it.r#type() == Unspecified).map(|it| &it.name));
+        let remark = "existing accounts without a type, which an income statement omits (`account describe` sets one)";
+        notes.extend((!names.is_empty()).then(|| format!("{remark}: {names}")));
     }
 }
 
@@ -212,7 +221,7 @@ fn with_missing_types(error: ImportError, chart: &Chart, existing: &[Option<Exis
     if names.is_empty() || assumptions.any(|option| !option.starts_with("--skip-rows")) {
         return error;
     }
-    let advice = "If one has a debit balance, specify --accounts or --type NAME=TYPE (NAME can end in *)";
+    let advice = "Specify --accounts or --type NAME=TYPE (NAME can end in *)";
     questions.push(format!("these new accounts have no type: {}. {advice}", names.join(", ")).into());
     ImportError::Questions(questions)
 }
@@ -262,7 +271,7 @@ impl Files {
         let mut questions = Vec::new();
         if let Some(sheet) = &accounts {
             questions = of_chart(sheet, journal.as_ref(), &options.reading, |text| chart.type_of(text).is_some());
-            // A chart requires no types, so only the passes of an import that has already stopped request them.
+            // A chart requires no type column, so only the passes of an import that has already stopped request one.
             if questions.is_empty() && options.new_assets.iter().any(|it| it.0 == UNKNOWN) {
                 questions.extend(of_possible_types(sheet, &options.reading));
             }

@@ -211,6 +211,11 @@ impl HistoryView<'_> {
         newest.filter(|it| *it > after).or_else(|| self.history.last_event(topic, after, until?))
     }
 
+    /// Returns the event that cancelled a stock movement, which must not be archived.
+    pub fn cancellation_of(&self, movement: Sequence, effects: &Effects) -> Option<Sequence> {
+        self.last_between(Topic::CancellationOf(movement), movement, Sequence(u64::MAX), effects)
+    }
+
     /// Calls `read` with the record of an event that a lookup has returned. An archived record must be attached.
     pub fn read_indexed<T>(
         &self,

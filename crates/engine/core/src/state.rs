@@ -188,7 +188,10 @@ impl MemoryHistory {
         self.used.retain(|_, used| used.sequence > keys);
         self.topics.retain(|(topic, event)| {
             *event
-                > if matches!(topic, Topic::TradesIn(_) | Topic::ChangesOf(_) | Topic::Lot(..)) {
+                > if matches!(
+                    topic,
+                    Topic::TradesIn(_) | Topic::ChangesOf(_) | Topic::Lot(..) | Topic::CancellationOf(_)
+                ) {
                     records
                 } else {
                     keys

@@ -1,7 +1,7 @@
 //! The lists of events that the ledger looks up in the history.
 
 use crate::event::EventBody;
-use crate::types::{AssetId, Code, CommandId, MarketId, OrderId};
+use crate::types::{AssetId, Code, CommandId, MarketId, OrderId, Sequence};
 
 /// A list of events that the ledger looks up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -20,6 +20,8 @@ pub enum Topic {
     ChangesOf(OrderId),
     /// The events that move a lot, or set its terms.
     Lot(AssetId, Code),
+    /// The event that cancelled a stock movement.
+    CancellationOf(Sequence),
 }
 
 impl Topic {
@@ -33,6 +35,7 @@ impl Topic {
                 Some(Self::ChangesOfTransaction(it.transaction))
             }
             EventBody::LegReversed(it) if it.leg == 1 => Some(Self::ReversalsOfTransaction(it.original)),
+            EventBody::StockMoved(it) => it.cancels.map(|original| Self::CancellationOf(original.sequence)),
             _ => body.book_trade_market().map(Self::TradesIn),
         }
     }

@@ -531,7 +531,7 @@ mod tests {
             periods,
             ..Default::default()
         };
-        let set = pb::SetTradingHours { market_id: 1, changes: Vec::new(), calendar: Some(calendar) };
+        let set = pb::SetTradingHours { market_id: 1, changes: Vec::new(), calendar: Some(calendar), clear: None };
         let wire = pb::Command { id: "hours".into(), linked: false, body: Some(Body::SetTradingHours(Box::new(set))) };
         let mut command = command(&wire).expect("a valid command");
         let mut total = 0;

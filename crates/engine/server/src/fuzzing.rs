@@ -138,6 +138,7 @@ fn definitions() -> Vec<Body> {
             weekdays: 31,
             holidays: vec![-4, 9],
             seconds_per_day: 28_800,
+            clear: None,
         }),
         Body::DefineItem(pb::DefineItem {
             asset_id: 1,
@@ -171,15 +172,30 @@ fn goods() -> Vec<Body> {
             from_account_id: 7,
             lot: lot(),
         }),
-        Body::IssueStock(pb::IssueStock { location_id: 5, asset_id: 2, quantity: 1, to_account_id: 7, lot: lot() }),
+        Body::IssueStock(pb::IssueStock {
+            location_id: 5,
+            asset_id: 2,
+            quantity: 1,
+            to_account_id: 7,
+            lot: lot(),
+            order_line: None,
+        }),
         Body::AdjustStock(pb::AdjustStock {
             location_id: 5,
             asset_id: 2,
             difference: -3,
             lot: String::new(),
             reason: reason(),
+            require_lot: false,
         }),
-        Body::CountStock(pb::CountStock { location_id: 5, asset_id: 2, counted: 9, lot: lot(), reason: reason() }),
+        Body::CountStock(pb::CountStock {
+            location_id: 5,
+            asset_id: 2,
+            counted: 9,
+            lot: lot(),
+            reason: reason(),
+            require_lot: false,
+        }),
         Body::ScrapStock(pb::ScrapStock { location_id: 5, asset_id: 2, quantity: 1, lot: lot(), reason: reason() }),
         Body::MoveStock(pb::MoveStock {
             from_location_id: 5,
@@ -208,7 +224,11 @@ fn work() -> Vec<Body> {
             ..Default::default()
         }),
         Body::ReleaseWorkOrder(pb::ReleaseWorkOrder { work_order_id, partial: true }),
-        Body::SetWorkOrder(pb::SetWorkOrder { work_order_id, change: pb::WorkOrderChange::Start.into() }),
+        Body::SetWorkOrder(pb::SetWorkOrder {
+            work_order_id,
+            change: pb::WorkOrderChange::Start.into(),
+            unused_materials: 0,
+        }),
         Body::IssueMaterials(pb::IssueMaterials { work_order_id, materials: vec![material.clone()] }),
         Body::ReturnMaterials(pb::ReturnMaterials { work_order_id, material: Some(material) }),
         Body::ReportOperation(pb::ReportOperation { work_order_id, operation: 0, good: 5, scrap: 1 }),
@@ -255,6 +275,7 @@ fn work() -> Vec<Body> {
             item_id: 2,
             location_id: 5,
             policy: Some(pb::StockPolicy { maximum: 9, ..Default::default() }),
+            clear: None,
         }),
         Body::SetWorkCentre(pb::SetWorkCentre {
             plant_id: 1,
@@ -263,6 +284,7 @@ fn work() -> Vec<Body> {
                 seconds_per_day: 3_600,
                 days: vec![pb::DayCapacity { on_day: 4, working_seconds: 60 }],
             }),
+            clear: None,
         }),
         Body::UndoCompletion(pb::UndoCompletion { work_order_id, good: 1, ..Default::default() }),
     ]
@@ -293,7 +315,13 @@ fn plans() -> Vec<Body> {
             ..Default::default()
         }),
         Body::ClosePlan(pb::ClosePlan { plan_id }),
-        Body::ReceivePurchase(pb::ReceivePurchase { purchase_id, quantity: 3, receipt: Some(receipt) }),
+        Body::ReceivePurchase(pb::ReceivePurchase {
+            purchase_id,
+            quantity: 3,
+            receipt: Some(receipt),
+            earlier_receipt_sequence: 0,
+            refuse_ambiguous: false,
+        }),
         Body::LinkPurchase(pb::LinkPurchase { purchase_id, client_order_id: vec![7; 16].into() }),
         Body::ClosePurchase(pb::ClosePurchase { purchase_id }),
         Body::PlacePurchaseOrder(pb::PlacePurchaseOrder {
@@ -333,6 +361,7 @@ fn access_commands() -> Vec<Body> {
         Body::SetRateLimits(pb::SetRateLimits {
             principal: principal(),
             limits: Some(pb::RateLimits { commands_per_second: Some(0), reads_per_second: Some(9) }),
+            clear: None,
         }),
         Body::SetAccess(pb::SetAccess { enabled: true }),
         Body::CancelAllAfter(pb::CancelAllAfter { account_id: 7, seconds: 30, while_connected: false }),

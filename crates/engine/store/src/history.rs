@@ -60,6 +60,7 @@ fn history_key(topic: Topic) -> HistoryKey {
         Topic::ReversalsOfTransaction(id) => HistoryKey::ReversalsOfTransaction(id),
         Topic::TradesIn(market) => HistoryKey::TradesIn(market),
         Topic::ChangesOf(order) => HistoryKey::ChangesOf(order),
+        Topic::CancellationOf(movement) => HistoryKey::CancellationOf(movement),
         Topic::Lot(asset, number) => HistoryKey::Lot(asset, number.into()),
     }
 }

@@ -20,6 +20,9 @@ use tower::ServiceExt as _;
 
 use crate::accounts::AccountResolver;
 use crate::cors::{self, Cors, CrossOrigin};
+use counterfoil_proto::api_level::WARNING_METADATA;
+use tonic::metadata::MetadataValue;
+
 use crate::error::HttpError;
 use crate::event_id::{EventId, IdStyle, TIMELINE_METADATA};
 use crate::method::{self, Method, ROOT};
@@ -145,11 +148,12 @@ impl Handler {
             connection_info: connection_info.clone(),
         };
         let refused = Arc::new(OnceLock::new());
-        let why = refused.clone();
+        let warning = Arc::new(OnceLock::new());
+        let (why, noted) = (refused.clone(), warning.clone());
         // The services poll for the message only after admitting the caller, so the body of a refused request is never
         // read.
         let message = async move {
-            let message = reader.message(method, request, last.map(|id| id.sequence), accounts).await;
+            let message = reader.message(method, request, last.map(|id| id.sequence), accounts, &noted).await;
             message.map_err(|refusal| why.set(refusal)).ok()
         };
         let message = futures::stream::once(message).filter_map(std::future::ready);
@@ -163,7 +167,10 @@ impl Handler {
             let stream = api.streaming(grpc_request, path, PassThroughCodec).await.map_err(explain)?;
             return Ok(response::events(output, stream, id_style, self.reader.budget.clone()));
         }
-        let answer = api.client_streaming(grpc_request, path, PassThroughCodec).await.map_err(explain)?;
+        let mut answer = api.client_streaming(grpc_request, path, PassThroughCodec).await.map_err(explain)?;
+        if let Some(warning) = warning.get() {
+            answer.metadata_mut().append(WARNING_METADATA, MetadataValue::from_static(warning));
+        }
         response::message(output, answer, &self.reader.budget, start_read_timeout(disconnect)).await
     }
 

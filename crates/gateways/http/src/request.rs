@@ -5,7 +5,9 @@
 //! JSON requires a CORS preflight (OPTIONS), which succeeds only for allowed origins. A GET changes nothing, and other
 //! origins cannot read its response.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
+
+use counterfoil_proto::api_level::METADATA as LEVEL_METADATA;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -75,6 +77,8 @@ pub struct RequestReader {
     pub resolver: Arc<Resolver>,
 }
 
+const ZERO_WARNING: &str = "an amount of 0 means the full amount; declare API level 5 to have it refused";
+
 impl RequestReader {
     /// Reads a GET, HEAD or POST request and returns its encoded protobuf message. A stream resumes after `last`.
     ///
@@ -86,12 +90,16 @@ impl RequestReader {
         request: Request<Incoming>,
         last: Option<u64>,
         accounts: AccountResolver,
+        warning: &OnceLock<&'static str>,
     ) -> Result<Bytes, HttpError> {
         let descriptor = method.descriptor.input();
         let key = KeyHeader::of(method, request.headers());
         let json = self.json(&descriptor, request).await?;
         let symbols = Symbols { has_ticket: accounts.metadata.contains_key(TICKET_METADATA), ..Symbols::default() };
-        let (mut encoded, _) = self.encode(&descriptor, json, symbols, &accounts).await?;
+        let (mut encoded, symbols) = self.encode(&descriptor, json, symbols, &accounts).await?;
+        if symbols.has_zero_for_all && !accounts.metadata.contains_key(LEVEL_METADATA) {
+            _ = warning.set(ZERO_WARNING);
+        }
         if let Some(key) = key {
             let (bytes, level) = (encoded.len(), admitted_level(&accounts.metadata));
             encoded = self.budget.work(bytes, move || key.apply(method, encoded, level)).await??;

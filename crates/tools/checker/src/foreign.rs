@@ -123,9 +123,11 @@ fn from_event(event: &Event) -> Option<Body> {
         Event::BomDefined(it) => Body::DefineBom(it),
         Event::StockMoved(it) => return stock(it),
         Event::WorkOrderCreated(it) => create_work_order(it.work_order?),
-        Event::WorkOrderChanged(it) => {
-            Body::SetWorkOrder(api::SetWorkOrder { work_order_id: it.work_order?.work_order_id, change: it.change })
-        }
+        Event::WorkOrderChanged(it) => Body::SetWorkOrder(api::SetWorkOrder {
+            work_order_id: it.work_order?.work_order_id,
+            change: it.change,
+            unused_materials: 0,
+        }),
         Event::MaterialsIssued(it) => Body::IssueMaterials(api::IssueMaterials {
             work_order_id: it.work_order?.work_order_id,
             materials: it.materials.into_iter().map(material).collect(),
@@ -146,6 +148,8 @@ fn from_event(event: &Event) -> Option<Body> {
             scrap: it.scrap,
             loss: it.loss,
             lot: it.lot,
+            // An order that backflushes ignores this.
+            missing_issues: if it.materials.is_empty() { 0 } else { api::MissingIssues::Issue.into() },
         }),
         Event::PlanCreated(it) => {
             let plan = it.plan?;
@@ -222,6 +226,7 @@ fn from_event(event: &Event) -> Option<Body> {
         Event::ClosingEntryMarked(it) => {
             Body::MarkClosingEntry(api::MarkClosingEntry { entry_id: it.entry_id, ordinary: it.ordinary })
         }
+        Event::PriceCorrected(it) => Body::CorrectPrice(it.correction?),
         Event::PlanFirmed(_)
         | Event::MarketAmended(_)
         | Event::MarketDelisted(_)
@@ -263,6 +268,7 @@ fn from_event(event: &Event) -> Option<Body> {
         | Event::PurchasePlanned(_)
         | Event::PurchaseReceived(_)
         | Event::PurchaseOrdered(_)
+        | Event::PurchaseRestored(_)
         | Event::PurchaseReturned(_)
         | Event::Rejected(_)
         | Event::LotsMoved(_)
@@ -298,6 +304,16 @@ fn from_record(event: &Event, record: &api::Record) -> Option<Body> {
             let partial = it.lines.iter().any(|line| line.issued + line.reserved < line.required);
             let work_order_id = it.work_order.as_ref()?.work_order_id;
             Some(Body::ReleaseWorkOrder(api::ReleaseWorkOrder { work_order_id, partial }))
+        }
+        // Ending a work order may return its materials first.
+        Event::WorkOrderChanged(it)
+            if record.events.iter().any(|it| matches!(it.body, Some(Event::MaterialsReturned(_)))) =>
+        {
+            Some(Body::SetWorkOrder(api::SetWorkOrder {
+                work_order_id: it.work_order.as_ref()?.work_order_id,
+                change: it.change,
+                unused_materials: api::UnusedMaterials::Return.into(),
+            }))
         }
         // A write-off's record may start with the order cancellations and voided transfers that the write-off caused.
         Event::StockMoved(it) if is_write_off(it) => stock(it.clone()),
@@ -359,7 +375,14 @@ fn from_record(event: &Event, record: &api::Record) -> Option<Body> {
                 _ => None,
             });
             let purchase_id = it.purchase.as_ref()?.purchase_id;
-            Some(Body::ReceivePurchase(api::ReceivePurchase { purchase_id, quantity: it.quantity, receipt }))
+            let earlier_receipt_sequence = if let [named] = it.receipt_sequences[..] { named } else { 0 };
+            Some(Body::ReceivePurchase(api::ReceivePurchase {
+                purchase_id,
+                quantity: it.quantity,
+                receipt,
+                earlier_receipt_sequence,
+                refuse_ambiguous: false,
+            }))
         }
         _ => None,
     }
@@ -375,7 +398,7 @@ fn accepted(record: &api::Record) -> Option<api::NewOrder> {
 
 fn is_write_off(moved: &api::StockMoved) -> bool {
     use api::StockMoveKind as Kind;
-    [Kind::Adjustment, Kind::Count, Kind::Scrap].contains(&moved.kind())
+    [Kind::Adjustment, Kind::Count, Kind::Scrap, Kind::Cancellation].contains(&moved.kind())
 }
 
 fn is_trade(event: &api::Event) -> bool {
@@ -487,21 +510,31 @@ fn stock(moved: api::StockMoved) -> Option<Body> {
         }
         Kind::Issue => {
             let to_account_id = moved.to_account_id;
-            Body::IssueStock(api::IssueStock { location_id, asset_id, quantity, to_account_id, lot })
+            Body::IssueStock(api::IssueStock {
+                location_id,
+                asset_id,
+                quantity,
+                to_account_id,
+                lot,
+                order_line: moved.order_line,
+            })
         }
         Kind::Adjustment => {
             let amount = i64::try_from(quantity).ok()?;
             let difference = if moved.to_account_id == location_id { amount } else { -amount };
-            Body::AdjustStock(api::AdjustStock { location_id, asset_id, difference, lot, reason })
+            Body::AdjustStock(api::AdjustStock { location_id, asset_id, difference, lot, reason, require_lot: false })
         }
         Kind::Count => {
             let counted = moved.counted;
-            Body::CountStock(api::CountStock { location_id, asset_id, counted, lot, reason })
+            Body::CountStock(api::CountStock { location_id, asset_id, counted, lot, reason, require_lot: false })
         }
         Kind::Scrap => Body::ScrapStock(api::ScrapStock { location_id, asset_id, quantity, lot, reason }),
         Kind::Move => {
             let (from_location_id, to_location_id) = (moved.from_account_id, moved.to_account_id);
             Body::MoveStock(api::MoveStock { from_location_id, to_location_id, asset_id, quantity, lot })
+        }
+        Kind::Cancellation => {
+            Body::CancelMovement(api::CancelMovement { movement_sequence: moved.cancelled_sequence, reason })
         }
         // Returns are reconstructed from the purchase's event, and disassemblies from all of the record's movements.
         Kind::Return | Kind::Disassembly | Kind::Unspecified => return None,

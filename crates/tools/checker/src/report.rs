@@ -321,6 +321,8 @@ fn name(body: &EventBody) -> &'static str {
         EventBody::CustomerOrderPlaced(_) => "customer_order_placed",
         EventBody::PurchaseOrdered(_) => "purchase_ordered",
         EventBody::PurchaseConfirmed(_) => "purchase_confirmed",
+        EventBody::PurchaseRestored(_) => "purchase_restored",
+        EventBody::PriceCorrected(_) => "price_corrected",
         EventBody::PurchaseReturned(_) => "purchase_returned",
         EventBody::RoleSet(_) => "role_set",
         EventBody::PrincipalSuspended(_) => "principal_suspended",

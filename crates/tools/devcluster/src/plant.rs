@@ -132,6 +132,6 @@ impl FixturePlant {
 
     /// Builds a command that holds, resumes, cancels or closes a work order.
     pub fn set(work_order_id: u64, change: api::WorkOrderChange) -> Body {
-        Body::SetWorkOrder(api::SetWorkOrder { work_order_id, change: change.into() })
+        Body::SetWorkOrder(api::SetWorkOrder { work_order_id, change: change.into(), unused_materials: 0 })
     }
 }

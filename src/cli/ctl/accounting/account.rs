@@ -5,6 +5,7 @@ use bytes::Bytes;
 use super::accounts;
 use super::arguments::bound;
 use crate::cli::ctl::base::keys::user_data;
+use crate::cli::ctl::base::options::is_typed;
 use crate::cli::ctl::base::values::{new_id, parse, positive};
 use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, print, words};
 use crate::cli::table::Table;
@@ -78,15 +79,15 @@ pub enum Verb {
         #[arg(long)]
         asset: String,
         /// Maximum amount that one order may reserve; a buy reserves the quote asset, a sell the base asset
-        #[arg(long)]
-        order_max: Option<String>,
+        #[arg(long, default_value = "0", hide_default_value = true)]
+        order_max: String,
         /// Maximum total amount that the account may have reserved, including a new order; checked when an order is
         /// placed or increased
-        #[arg(long)]
-        open_max: Option<String>,
+        #[arg(long, default_value = "0", hide_default_value = true)]
+        open_max: String,
         /// Maximum position: the account's balance plus the quantity that its open orders would buy
-        #[arg(long)]
-        position_max: Option<String>,
+        #[arg(long, default_value = "0", hide_default_value = true)]
+        position_max: String,
         #[command(flatten)]
         key: Key,
     },
@@ -120,8 +121,8 @@ pub enum Verb {
         allow: bool,
         /// Credit limit: how far below zero the available balance may go, as a decimal amount of the asset. An issuer
         /// and an asset or expense account have no limit until one is set
-        #[arg(long)]
-        credit_limit: Option<String>,
+        #[arg(long, default_value = "0", hide_default_value = true)]
+        credit_limit: String,
         /// With true, the account may go below zero in this asset without a limit; with false, even a credit limit of 0
         /// applies [default: unchanged; initially true for an issuer]
         #[arg(long, value_name = "BOOLEAN")]
@@ -179,20 +180,20 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::SetLimits { account, asset, order_max, open_max, position_max, key } => {
             let asset = context.names.asset(&asset).await?;
             let has_presence = context.has(Change::FieldPresence);
-            let limit = |option: &'static str, text: Option<&str>| match text {
-                None | Some(NO_LIMIT) => Ok(0),
-                Some(text) if has_presence => positive(option, text, asset.scale),
-                Some(text) => parse(option, text, asset.scale),
+            let limit = |option: &'static str, text: &str| match text {
+                NO_LIMIT => Ok(0),
+                _ if has_presence && is_typed(option) => positive(option, text, asset.scale),
+                _ => parse(option, text, asset.scale),
             };
             let limits = api::TradingLimits {
-                order_max: limit("--order-max", order_max.as_deref())?,
-                open_max: limit("--open-max", open_max.as_deref())?,
-                position_max: limit("--position-max", position_max.as_deref())?,
+                order_max: limit("--order-max", &order_max)?,
+                open_max: limit("--open-max", &open_max)?,
+                position_max: limit("--position-max", &position_max)?,
             };
             let clear = api::ClearedSettings {
-                order_max: order_max.as_deref() == Some(NO_LIMIT),
-                open_max: open_max.as_deref() == Some(NO_LIMIT),
-                position_max: position_max.as_deref() == Some(NO_LIMIT),
+                order_max: order_max == NO_LIMIT,
+                open_max: open_max == NO_LIMIT,
+                position_max: position_max == NO_LIMIT,
                 ..Default::default()
             };
             let set = api::SetTradingLimits {
@@ -210,7 +211,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::SetAsset { account, asset, forbid, allow, credit_limit, may_issue, balance_max, reset_omitted, key } => {
             let asset = context.names.asset(&asset).await?;
-            let credit_limit = credit_limit.map(|text| parse("--credit-limit", &text, asset.scale)).transpose()?;
+            let credit_limit =
+                is_typed("--credit-limit").then_some(parse("--credit-limit", &credit_limit, asset.scale)?);
             let has_terms = credit_limit.is_some() || may_issue.is_some() || balance_max.is_some();
             let keeps_allowed = has_terms && !allow && !reset_omitted && context.has(Change::FieldPresence);
             let clear =

@@ -172,7 +172,7 @@ pub async fn run(context: &mut Context, Verb::Import(import): Verb) -> Result<()
         }
         match books {
             Ok(books) => break books,
-            Err(error) => ask(error, &mut answers)?,
+            Err(error) => ask(context, error, &mut answers)?,
         }
     };
     if !is_dry_run {

@@ -37,16 +37,19 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Replace a principal's rate limits. They apply at once, on every node
+    /// Set a principal's rate limits. They apply at once, on every node
     RateLimit {
         /// Principal name
         name: String,
-        /// Commands per second; 0 for no limit [default: the limit in the node's configuration]
+        /// Commands per second; 0 for no limit [default: unchanged]
         #[arg(long, value_name = "COUNT")]
         commands: Option<u32>,
-        /// Other calls and new streams per second; 0 for no limit [default: the limit in the node's configuration]
+        /// Other calls and new streams per second; 0 for no limit [default: unchanged]
         #[arg(long, value_name = "COUNT")]
         reads: Option<u32>,
+        /// Give the omitted limits the values in the node's configuration
+        #[arg(long)]
+        reset: bool,
         #[command(flatten)]
         key: Key,
     },
@@ -162,9 +165,10 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             report_suspension(context, &name, &result).await
         }
         Verb::Resume { name, key } => context.execute(key, suspend(name, false)).await,
-        Verb::RateLimit { name, commands, reads, key } => {
+        Verb::RateLimit { name, commands, reads, reset, key } => {
             let limits = Some(api::RateLimits { commands_per_second: commands, reads_per_second: reads });
-            context.execute(key, Body::SetRateLimits(api::SetRateLimits { principal: name, limits })).await
+            let clear = Some(api::ClearedSettings { all: reset, ..Default::default() });
+            context.execute(key, Body::SetRateLimits(api::SetRateLimits { principal: name, limits, clear })).await
         }
         Verb::Token { name, expires_in } => token(context, name, expires_in).await,
         Verb::RevokeToken { token_id, key } => {

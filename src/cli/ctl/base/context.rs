@@ -41,6 +41,16 @@ impl Context {
         (self.has(Change::FieldPresence) && settings != api::ClearedSettings::default()).then_some(settings)
     }
 
+    /// Returns the field `clear` of a command that resets all its omitted settings, if `is_reset`.
+    pub fn cleared_all(&self, is_reset: bool) -> Option<api::ClearedSettings> {
+        self.cleared(api::ClearedSettings { all: is_reset, ..Default::default() })
+    }
+
+    /// Returns whether the setting of an option keeps its value, instead of getting the option's default.
+    pub fn keeps(&self, option: &str) -> bool {
+        self.has(Change::FieldPresence) && !super::options::is_typed(option)
+    }
+
     /// Makes a call, and prints the response as JSON or with `print`. CSV and XLSX are refused before the call.
     pub async fn show<R: ApiRequest + UnaryRequest<Response: Name>>(
         &mut self,

@@ -5,6 +5,7 @@ use std::path::PathBuf;
 
 use counterfoil_import::{Answers, ImportError, Question, split_option};
 
+use super::context::Context;
 use crate::cli::error::CliError;
 use crate::cli::terminal::warn;
 
@@ -61,8 +62,10 @@ pub fn choice_name(choice: Option<impl clap::ValueEnum>) -> Option<String> {
     Some(choice?.to_possible_value()?.get_name().to_owned())
 }
 
-/// Asks an error's questions at the terminal. Returns the error if there is no terminal, or the user stops.
-pub fn ask(error: ImportError, answers: &mut Answers) -> Result<(), CliError> {
+/// Asks an error's questions at the terminal. Returns the error if there is no terminal, or the user stops. The
+/// questions are shortened unless the output format is JSON.
+pub fn ask(context: &Context, error: ImportError, answers: &mut Answers) -> Result<(), CliError> {
+    let error = if context.prints_json() { error } else { error.shortened() };
     let is_interactive = std::io::stdin().is_terminal() && std::io::stderr().is_terminal();
     let questions = match &error {
         _ if !is_interactive => Vec::new(),

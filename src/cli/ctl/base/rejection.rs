@@ -57,6 +57,9 @@ fn advice(body: &Body, result: &api::CommandResult) -> Option<&'static str> {
         | (Rejection::LotTooSmall, Body::ReverseTransfer(_) | Body::ReverseTransaction(_) | Body::CancelTrade(_)) => {
             "If the goods were moved, move them back with `inventory move`."
         }
+        (Rejection::MaterialsNotIssued, _) => "Use `work-order issue`, or --missing-issues.",
+        (Rejection::MaterialsUnused, _) => "Use `work-order return`, or --unused-materials.",
+        (Rejection::ReceiptRequired, _) => "Name it with --receipt.",
         (Rejection::ReversalBeforeOriginal, _) => "Give the reversal a later --date.",
         (Rejection::AccountHasHolds, _) => "List its holds with `transaction holds`.",
         (Rejection::PeriodClosed, Body::DescribeAccount(_)) => {

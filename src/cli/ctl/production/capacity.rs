@@ -25,6 +25,9 @@ pub struct WorkCentre {
     /// Capacity on one date, such as 2027-01-09=4h; the date may be a non-working day (repeatable)
     #[arg(long = "on", value_name = "DATE=HOURS", value_parser = day_capacity)]
     days: Vec<api::DayCapacity>,
+    /// Remove the capacities of single dates. Below API level 5, omitting --on does that too
+    #[arg(long, conflicts_with = "days")]
+    no_dates: bool,
     /// Remove the capacity setting, so that the plant's working hours apply
     #[arg(long, conflicts_with_all = ["hours", "days"])]
     remove: bool,
@@ -64,7 +67,13 @@ pub async fn set(context: &mut Context, centre: WorkCentre) -> Result<(), CliErr
     let mut days = centre.days;
     days.sort_by_key(|day| day.on_day);
     let capacity = centre.hours.map(|seconds_per_day| api::Capacity { seconds_per_day, days });
-    let set = api::SetWorkCentre { plant_id, work_centre: centre.name, capacity };
+    let clear = context.cleared(api::ClearedSettings {
+        all: centre.remove,
+        seconds_per_day: centre.hours == Some(0),
+        days: centre.no_dates,
+        ..Default::default()
+    });
+    let set = api::SetWorkCentre { plant_id, work_centre: centre.name, capacity, clear };
     context.execute(centre.key, api::command::Body::SetWorkCentre(set)).await
 }
 

@@ -199,7 +199,7 @@ pub async fn run(context: &mut Context, import: Import) -> Result<(), CliError> 
         understood.to_string().lines().for_each(|line| warn(&line));
         match prepared {
             Ok(prepared) => break prepared,
-            Err(error) => ask(error, &mut answers)?,
+            Err(error) => ask(context, error, &mut answers)?,
         }
     };
     if import.dry_run {

@@ -3,7 +3,7 @@
 use super::goods::{Goods, ItemLocation};
 use super::level::{has_level_3, require_level_3};
 use super::output::more;
-use super::{disassembly, lots, on_hand, policies, stock_value};
+use super::{corrections, disassembly, lots, on_hand, policies, stock_value};
 use crate::cli::ctl::base::values::{above_zero, in_units};
 use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, rejection, words};
 use crate::cli::table::{Table, time};
@@ -32,6 +32,12 @@ pub enum Verb {
         /// Receiving account
         #[arg(long)]
         to: Account,
+        /// Customer order that the goods fill: its number or id [default: the receiver's orders, earliest due day first]
+        #[arg(long)]
+        order: Option<String>,
+        /// Number of the order's line [default: its only line for the item]
+        #[arg(long, requires = "order")]
+        line: Option<u32>,
         #[command(flatten)]
         lot: Lot,
         #[command(flatten)]
@@ -76,9 +82,19 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
+    /// Cancel a receipt, issue, adjustment, count, scrap or move, and restore what it changed
+    Cancel(corrections::Cancel),
+    /// Correct the price of a receipt. The difference follows the goods wherever they have gone
+    Invoice {
+        /// Sequence number of the receipt, as its command printed it
+        #[arg(value_parser = clap::value_parser!(u64).range(1..))]
+        receipt: u64,
+        #[command(flatten)]
+        invoice: corrections::NewPrice,
+    },
     /// List a plant's stock, in total and by location
     OnHand(on_hand::OnHand),
-    /// List the items whose available plus on-order stock is at or below their reorder point
+    /// List the items whose available stock, plus the orders that arrive in time, is at or below their reorder point
     Reorder {
         /// Plant name or id
         plant: String,
@@ -124,6 +140,9 @@ pub struct Receive {
     /// delivery's cost
     #[arg(long, value_name = "SEQUENCE", conflicts_with = "price", value_parser = clap::value_parser!(u64).range(1..))]
     return_of: Option<u64>,
+    /// Whether the return reopens the order lines that its delivery filled [default: true; false below API level 5]
+    #[arg(long, requires = "return_of", value_name = "BOOL")]
+    reopen: Option<bool>,
     #[command(flatten)]
     key: Key,
 }
@@ -131,8 +150,8 @@ pub struct Receive {
 /// The lot that a stock movement applies to.
 #[derive(Debug, clap::Args)]
 pub struct Lot {
-    /// Lot number [default: take from the lots that expire first, then from the oldest; a count or adjustment that adds
-    /// stock creates a new lot]
+    /// Lot number [default: take from the lots that expire first, then from the oldest; below API level 5, a count or
+    /// adjustment that adds stock creates a new lot]
     #[arg(long, default_value = "", hide_default_value = true)]
     lot: String,
 }
@@ -157,10 +176,17 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Value(args) => stock_value::show(context, args).await,
         Verb::Revalue(args) => stock_value::revalue(context, args).await,
         Verb::Receive(args) => receive(context, args).await,
-        Verb::Issue { goods, to, lot: Lot { lot }, key } => {
+        Verb::Cancel(args) => corrections::cancel(context, args).await,
+        Verb::Invoice { receipt, invoice } => corrections::invoice_receipt(context, receipt, invoice).await,
+        Verb::Issue { goods, to, order, line, lot: Lot { lot }, key } => {
             let (location_id, asset_id, quantity) = goods.read(context).await?;
             let to_account_id = context.account(&to).await?;
-            let body = Body::IssueStock(api::IssueStock { location_id, asset_id, quantity, to_account_id, lot });
+            let order_line = match order {
+                Some(order) => Some(order_line(context, &order, line, asset_id).await?),
+                None => None,
+            };
+            let body =
+                Body::IssueStock(api::IssueStock { location_id, asset_id, quantity, to_account_id, lot, order_line });
             context.execute(key, body).await
         }
         Verb::Adjust { place, by, correction: Correction { lot: Lot { lot }, reason, key } } => {
@@ -168,7 +194,14 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let difference = difference(&by, &asset, &context.names.units_for([&*by], &asset).await?)?;
             let location_id = context.account(&place.location).await?;
             let asset_id = asset.asset_id;
-            let body = Body::AdjustStock(api::AdjustStock { location_id, asset_id, difference, lot, reason });
+            let body = Body::AdjustStock(api::AdjustStock {
+                location_id,
+                asset_id,
+                difference,
+                lot,
+                reason,
+                require_lot: false,
+            });
             context.execute(key, body).await
         }
         Verb::Count { place, counted, correction: Correction { lot: Lot { lot }, reason, key } } => {
@@ -176,7 +209,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let counted = context.quantity_or_zero("--counted", &counted, &asset).await?;
             let location_id = context.account(&place.location).await?;
             let asset_id = asset.asset_id;
-            let body = Body::CountStock(api::CountStock { location_id, asset_id, counted, lot, reason });
+            let body =
+                Body::CountStock(api::CountStock { location_id, asset_id, counted, lot, reason, require_lot: false });
             context.execute(key, body).await
         }
         Verb::Scrap { goods, correction: Correction { lot: Lot { lot }, reason, key } } => {
@@ -206,8 +240,31 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     }
 }
 
+/// Returns an order's line with this number, or else its only line for an item. The choice does not depend on what has been
+/// delivered, so a retry sends the same command.
+async fn order_line(
+    context: &mut Context,
+    order: &str,
+    line: Option<u32>,
+    item: u32,
+) -> Result<api::OrderLine, CliError> {
+    let plan_id = context.names.plan_id(order).await?;
+    if let Some(line_id) = line {
+        return Ok(api::OrderLine { plan_id, line_id });
+    }
+    let lines = context.client.call(&api::GetPlanRequest { plan_id, ..Default::default() }).await?.lines;
+    match lines.iter().filter(|it| it.product_id == item).map(|it| it.line_id).collect::<Vec<_>>().as_slice() {
+        &[line_id] => Ok(api::OrderLine { plan_id, line_id }),
+        [] => Err(CliError::usage("--order", format!("{order} has no line for this item"))),
+        several => Err(CliError::usage(
+            "--line",
+            format!("is required, because {order} has the lines {several:?} for this item"),
+        )),
+    }
+}
+
 async fn receive(context: &mut Context, args: Receive) -> Result<(), CliError> {
-    let Receive { goods, from, lot, expires: expires_day, price, return_of, key } = args;
+    let Receive { goods, from, lot, expires: expires_day, price, return_of, reopen: reopen_demand, key } = args;
     let (location_id, asset_id, quantity) = goods.read(context).await?;
     let from_account_id = context.account(&from).await?;
     let asset = context.names.asset_by_id(asset_id).await?;
@@ -221,8 +278,13 @@ async fn receive(context: &mut Context, args: Receive) -> Result<(), CliError> {
     if return_of.is_some() {
         require_level_3(context, "--return-of", "a return at the delivery's cost").await?;
     }
-    let terms =
-        api::ReceiptTerms { expires_day, price, allow_excess: false, delivery_sequence: return_of.unwrap_or(0) };
+    let terms = api::ReceiptTerms {
+        expires_day,
+        price,
+        allow_excess: false,
+        delivery_sequence: return_of.unwrap_or(0),
+        reopen_demand,
+    };
     let terms = receipt_terms(context, &key, asset_id, &lot, terms).await?;
     let receipt = api::ReceiveStock { location_id, asset_id, quantity, from_account_id, lot };
     let body = match terms {

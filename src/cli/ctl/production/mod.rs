@@ -3,6 +3,7 @@
 
 mod bom;
 mod capacity;
+mod corrections;
 mod customer_order;
 mod demand;
 mod details;

@@ -92,7 +92,10 @@ pub async fn print_low(context: &mut Context, stock: &[api::StockLevel]) -> Resu
         .amount("reorder at", |level| level.reorder_point)
         .amount("safety stock", |level| level.safety_stock)
         .amount_or_blank("wanted", |level| level.to_replenish);
-    context.print(table).await
+    if stock.iter().all(|level| level.late_on_order == 0) {
+        return context.print(table).await;
+    }
+    context.print(table.amount_or_blank("arrives too late", |level| level.late_on_order)).await
 }
 
 pub async fn list_lots(context: &mut Context, args: Lots) -> Result<(), CliError> {

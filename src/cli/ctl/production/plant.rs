@@ -49,6 +49,9 @@ pub enum Verb {
         /// Dates (YYYY-MM-DD) on which the plant is closed, comma-separated
         #[arg(long, value_delimiter = ',', value_parser = dates::parse, value_name = "DATE")]
         holidays: Vec<i32>,
+        /// Remove the holidays. Below API level 5, omitting --holidays does that too
+        #[arg(long, conflicts_with = "holidays")]
+        no_holidays: bool,
         /// Working time per day, such as 7.5h; a bare number is in seconds
         #[arg(long, default_value_t = 28_800, value_name = "DURATION", value_parser = notation::seconds::<u32>)]
         seconds_per_day: u32,
@@ -87,12 +90,13 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             };
             context.execute(key, Body::DefinePlant(plant)).await
         }
-        Verb::Calendar { plant, weekdays, mut holidays, seconds_per_day, key } => {
+        Verb::Calendar { plant, weekdays, mut holidays, no_holidays, seconds_per_day, key } => {
             let plant_id = context.names.plant(&plant).await?.plant_id;
             holidays.sort_unstable();
             holidays.dedup();
             let weekdays = weekdays.iter().fold(0, |days, day| days | 1 << day);
-            let calendar = api::SetCalendar { plant_id, weekdays, holidays, seconds_per_day };
+            let clear = context.cleared(api::ClearedSettings { holidays: no_holidays, ..Default::default() });
+            let calendar = api::SetCalendar { plant_id, weekdays, holidays, seconds_per_day, clear };
             context.execute(key, Body::SetCalendar(calendar)).await
         }
         Verb::WorkCentre(centre) => capacity::set(context, centre).await,

@@ -4,6 +4,7 @@ use crate::cli::ctl::base::options::is_typed;
 use crate::cli::ctl::base::{Account, CliError, Context, Key, ListArgs, warn_of_reset};
 use crate::cli::table::{Table, nonzero};
 use crate::client::{amounts, api, notation};
+use crate::proto::api_level::Change;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -44,6 +45,9 @@ pub struct Keep {
     #[arg(value_name = "DURATION", value_parser = notation::working_days::<u32>)]
     #[arg(long, default_value_t = 0, requires = "from", conflicts_with = "location")]
     lead_days: u32,
+    /// Stop replenishing from another location. Below API level 5, omitting --from does that too
+    #[arg(long, conflicts_with = "from")]
+    no_source: bool,
     /// Remove the policy
     #[arg(long, conflicts_with_all = ["safety_stock", "reorder_point", "maximum", "from"])]
     remove: bool,
@@ -78,14 +82,25 @@ async fn set(context: &mut Context, keep: Keep) -> Result<(), CliError> {
         lead_days: keep.lead_days,
     };
     let location_id = context.account_or_zero(keep.location.as_ref()).await?;
+    let clear = context.cleared(api::ClearedSettings {
+        all: keep.remove,
+        safety_stock: policy.safety_stock == 0 && is_typed("--safety-stock"),
+        reorder_point: policy.reorder_point == 0 && (is_typed("--reorder-point") || is_typed("--minimum")),
+        maximum: policy.maximum == 0 && is_typed("--maximum"),
+        from_location_id: keep.no_source,
+        lead_days: policy.lead_days == 0 && (is_typed("--lead-days") || keep.no_source),
+        ..Default::default()
+    });
     let policy = (!keep.remove).then_some(policy);
-    let set = api::SetStockPolicy { plant_id, item_id: item.asset_id, location_id, policy };
+    let set = api::SetStockPolicy { plant_id, item_id: item.asset_id, location_id, policy, clear };
     // Only the warnings depend on this read, so the command's own error takes precedence.
     let request = api::ListStockPoliciesRequest { plant_id, ..Default::default() };
     let stored = context.client.list(request).await.unwrap_or_default();
     context.execute(keep.key, api::command::Body::SetStockPolicy(set)).await?;
     let replaced = stored.iter().find(|kept| kept.item_id == item.asset_id && kept.location_id == location_id);
-    if let Some((old, new)) = replaced.and_then(|kept| kept.policy).zip(policy) {
+    if let Some((old, new)) =
+        replaced.and_then(|kept| kept.policy).zip(policy).filter(|_| !context.has(Change::FieldPresence))
+    {
         warn_of_resets(&old, &new, &item);
     }
     Ok(())

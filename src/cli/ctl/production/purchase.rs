@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
+use super::corrections;
 use super::inventory::receipt_terms;
 use super::level::{has_level_3, require_level_3};
 use super::purchase_order;
@@ -40,6 +41,14 @@ pub enum Verb {
     /// Record a receipt against a purchase. The purchase closes when it is fully received, unless it is part of a
     /// purchase order
     Receive(Receive),
+    /// Apply a supplier's invoice: correct the price of everything that a purchase has received. For one of its receipts,
+    /// or a closed purchase, use `inventory invoice`
+    Invoice {
+        /// Purchase id
+        purchase: u64,
+        #[command(flatten)]
+        invoice: corrections::NewPrice,
+    },
     /// Link a purchase to an open buy order on a market, for the same location and item, so that the order's later
     /// trades count as receipts. `order place --purchase` places an order that is already linked
     Link {
@@ -74,6 +83,10 @@ pub struct Receive {
     /// in stock, for example because you received them separately or bought them in a market
     #[arg(long)]
     from: Option<Account>,
+    /// For goods that are already in stock: the sequence number of their receipt or trade [default: the supplier's
+    /// receipts that no purchase has yet]
+    #[arg(long, value_name = "SEQUENCE", conflicts_with = "from", value_parser = clap::value_parser!(u64).range(1..))]
+    receipt: Option<u64>,
     /// Lot number [default: generated if the item is lot-tracked and --from is an issuer account]
     #[arg(long, requires = "from", default_value = "", hide_default_value = true)]
     lot: String,
@@ -112,6 +125,10 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 .await
         }
         Verb::Receive(args) => receive(context, args).await,
+        Verb::Invoice { purchase, invoice } => {
+            let item = purchase_order::fetch(context, &invoice.key, purchase).await?.item_id;
+            corrections::correct_price(context, api::correct_price::Goods::PurchaseId(purchase), item, invoice).await
+        }
         Verb::Link { purchase: purchase_id, order, order_key, key } => {
             let client_order_id = id_or_key(order, order_key.as_deref()).unwrap_or_default();
             context.execute(key, Body::LinkPurchase(api::LinkPurchase { purchase_id, client_order_id })).await
@@ -137,10 +154,12 @@ async fn receive(context: &mut Context, args: Receive) -> Result<(), CliError> {
     }
     // Below feature level 3 the ledger accepts any excess, so the flag is not sent.
     let allow_excess = allow_excess && has_level_3(context).await?;
-    let terms = api::ReceiptTerms { expires_day, price, allow_excess, delivery_sequence: 0 };
+    let terms = api::ReceiptTerms { expires_day, price, allow_excess, ..Default::default() };
     let terms = receipt_terms(context, &key, item.asset_id, &lot, terms).await?;
     let receipt = from.map(|from_account_id| api::PurchaseReceipt { from_account_id, lot });
-    let receive = api::ReceivePurchase { purchase_id, quantity, receipt };
+    let earlier_receipt_sequence = args.receipt.unwrap_or(0);
+    let receive =
+        api::ReceivePurchase { purchase_id, quantity, receipt, earlier_receipt_sequence, refuse_ambiguous: false };
     let body = if terms.is_none() {
         Body::ReceivePurchase(receive)
     } else {

@@ -75,6 +75,10 @@ pub enum Verb {
         /// Lot number of the good units [default: generated for a lot-tracked product]
         #[arg(long, default_value = "", hide_default_value = true)]
         lot: String,
+        /// What to do about materials that these units require and that have not been issued [default: refuse; skip below
+        /// API level 5]
+        #[arg(long, value_name = "CHOICE")]
+        missing_issues: Option<MissingIssues>,
         #[command(flatten)]
         key: Key,
     },
@@ -116,9 +120,9 @@ pub enum Verb {
     Resume(Change),
     /// Close a work order that is in progress or completed, with the quantity completed so far, and free its reserved
     /// materials
-    Close(Change),
+    Close(End),
     /// Cancel a work order before it is completed, and free its reserved materials
-    Cancel(Change),
+    Cancel(End),
     /// Show a work order, even if it is closed or cancelled
     Get {
         /// Work order id
@@ -183,6 +187,35 @@ pub struct Create {
     key: Key,
 }
 
+#[derive(Debug, Clone, Copy, clap::ValueEnum)]
+pub enum MissingIssues {
+    /// Reject the command
+    Refuse = api::MissingIssues::Refuse as isize,
+    /// Issue them now
+    Issue = api::MissingIssues::Issue as isize,
+    /// Leave them in stock; the products cost only what was issued
+    Skip = api::MissingIssues::Skip as isize,
+}
+
+#[derive(Debug, Clone, Copy, clap::ValueEnum)]
+pub enum UnusedMaterials {
+    /// Reject the command
+    Refuse = api::UnusedMaterials::Refuse as isize,
+    /// Return them to stock
+    Return = api::UnusedMaterials::Return as isize,
+    /// Write them off
+    Scrap = api::UnusedMaterials::Scrap as isize,
+}
+
+#[derive(Debug, clap::Args)]
+pub struct End {
+    #[command(flatten)]
+    change: Change,
+    /// What to do with issued materials that no finished unit has used [default: refuse; scrap below API level 5]
+    #[arg(long, value_name = "CHOICE")]
+    unused_materials: Option<UnusedMaterials>,
+}
+
 /// The arguments of a state change, which needs only the work order.
 #[derive(Debug, clap::Args)]
 pub struct Change {
@@ -219,8 +252,8 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Start(change) => set(context, change, api::WorkOrderChange::Start).await,
         Verb::Hold(change) => set(context, change, api::WorkOrderChange::Hold).await,
         Verb::Resume(change) => set(context, change, api::WorkOrderChange::Resume).await,
-        Verb::Close(change) => set(context, change, api::WorkOrderChange::Close).await,
-        Verb::Cancel(change) => set(context, change, api::WorkOrderChange::Cancel).await,
+        Verb::Close(args) => end(context, args, api::WorkOrderChange::Close).await,
+        Verb::Cancel(args) => end(context, args, api::WorkOrderChange::Cancel).await,
         Verb::Issue { work_order: work_order_id, materials: named, key } => {
             let materials = materials::materials(context, "--material", &named).await?;
             context.execute(key, Body::IssueMaterials(api::IssueMaterials { work_order_id, materials })).await
@@ -234,11 +267,12 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let report = api::ReportOperation { work_order_id, operation, good, scrap };
             context.execute(key, Body::ReportOperation(report)).await
         }
-        Verb::Complete { work_order: work_order_id, units, loss, lot, key } => {
+        Verb::Complete { work_order: work_order_id, units, loss, lot, missing_issues, key } => {
             let scale = scale_of(context, work_order_id).await?;
             let (good, scrap) = units.read(scale)?;
             let loss = parse("--loss", &loss, scale)?;
-            let complete = api::CompleteWorkOrder { work_order_id, good, scrap, loss, lot };
+            let missing_issues = missing_issues.map_or(0, |choice| choice as i32);
+            let complete = api::CompleteWorkOrder { work_order_id, good, scrap, loss, lot, missing_issues };
             context.execute(key, Body::CompleteWorkOrder(complete)).await
         }
         Verb::Replan { work_order: work_order_id, quantity, start: start_day, due: due_day, key } => {
@@ -293,7 +327,17 @@ async fn create(context: &mut Context, create: Create) -> Result<(), CliError> {
 }
 
 async fn set(context: &mut Context, change: Change, to: api::WorkOrderChange) -> Result<(), CliError> {
-    let set = api::SetWorkOrder { work_order_id: change.work_order, change: to.into() };
+    let set = api::SetWorkOrder { work_order_id: change.work_order, change: to.into(), unused_materials: 0 };
+    context.execute(change.key, Body::SetWorkOrder(set)).await
+}
+
+async fn end(
+    context: &mut Context,
+    End { change, unused_materials }: End,
+    to: api::WorkOrderChange,
+) -> Result<(), CliError> {
+    let unused_materials = unused_materials.map_or(0, |choice| choice as i32);
+    let set = api::SetWorkOrder { work_order_id: change.work_order, change: to.into(), unused_materials };
     context.execute(change.key, Body::SetWorkOrder(set)).await
 }
 

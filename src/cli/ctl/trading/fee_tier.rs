@@ -120,7 +120,15 @@ async fn set(
         None if *unit_fees == UnitFeeOptions::default() => (0, None),
         None => return Err(CliError::usage("--market", "is required for fees that are amounts of its quote asset")),
     };
-    context.execute(key, Body::SetFeeTier(api::SetFeeTier { tier: entry.tier, market_id, rates, unit_fees })).await
+    let clear = context.cleared(api::ClearedSettings {
+        all: rates.is_none(),
+        maker_fee: rates.is_some_and(|it| it.maker_fee == 0),
+        taker_fee: rates.is_some_and(|it| it.taker_fee == 0),
+        ..Default::default()
+    });
+    context
+        .execute(key, Body::SetFeeTier(api::SetFeeTier { tier: entry.tier, market_id, rates, unit_fees, clear }))
+        .await
 }
 
 fn print_rates(response: &api::GetFeeRatesResponse, market: &Market) -> Result<(), CliError> {

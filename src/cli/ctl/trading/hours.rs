@@ -139,7 +139,12 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
     let level = context.client.get_status(api::GetStatusRequest::default()).await?.feature_level;
     let body = match args.none {
         true => {
-            Body::SetTradingHours(Box::new(api::SetTradingHours { market_id: market.market_id, ..Default::default() }))
+            let clear = context.cleared_all(true);
+            Body::SetTradingHours(Box::new(api::SetTradingHours {
+                market_id: market.market_id,
+                clear,
+                ..Default::default()
+            }))
         }
         false => command(&args, &basis, level).map_err(usage_error)?,
     };

@@ -58,7 +58,8 @@ pub enum Verb {
         /// instead of cancelling the order's remainder, such as 2m; a bare number is in seconds, and 0 means no auction
         /// [default: unchanged; 0 below API level 5]
         #[arg(long, value_name = "DURATION", value_parser = notation::seconds::<u32>, requires = "bands")]
-        auction: Option<u32>,
+        #[arg(default_value_t = 0, hide_default_value = true)]
+        auction: u32,
         /// Remove the price bands
         #[arg(long, conflicts_with = "bands")]
         none: bool,
@@ -168,17 +169,19 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let bands = api::PriceBands {
                 static_band: static_band.unwrap_or(omitted.static_band),
                 dynamic_band: dynamic_band.unwrap_or(omitted.dynamic_band),
-                auction_seconds: auction.unwrap_or(0),
+                auction_seconds: auction,
             };
             let clear = context.cleared(api::ClearedSettings {
                 static_band: none || static_band == Some(0),
                 dynamic_band: none || dynamic_band == Some(0),
-                auction_seconds: none || auction == Some(0),
+                auction_seconds: none || auction == 0 && !context.keeps("--auction"),
                 ..Default::default()
             });
             let set = api::SetPriceBands { market_id: market.market_id, bands: Some(bands), clear };
             context.execute(key, api::command::Body::SetPriceBands(set)).await?;
-            warn_of_reset("--auction", &old.auction_seconds, &bands.auction_seconds);
+            if !context.keeps("--auction") {
+                warn_of_reset("--auction", &old.auction_seconds, &bands.auction_seconds);
+            }
             if bands.static_band > 0 && market.auction_price == 0 {
                 let symbol = market.symbol;
                 warn(&format!(

@@ -8,6 +8,7 @@ use crate::cli::ctl::base::{CliError, Context, Key, warn, warn_of_reset};
 use crate::client::api::{self, command::Body};
 use crate::client::{notation, random_id};
 use crate::core::command::AuctionRules;
+use crate::proto::api_level::Change;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -104,6 +105,9 @@ pub struct Rules {
     /// By default, the auction price can lie between the orders' prices
     #[arg(long)]
     nearest_limit: bool,
+    /// Let the auction price lie between the orders' prices again, as it does by default
+    #[arg(long, conflicts_with = "nearest_limit")]
+    between_limits: bool,
     #[command(flatten)]
     target: Target,
 }
@@ -167,12 +171,18 @@ async fn suspend(context: &mut Context, target: Target, suspended: bool) -> Resu
 }
 
 async fn auction_rules(context: &mut Context, args: Rules) -> Result<(), CliError> {
-    if args.extension.or(args.extensions).or(args.random_end).is_none() && !args.nearest_limit {
+    let nearest_limit = (args.nearest_limit || args.between_limits).then_some(args.nearest_limit);
+    if args.extension.or(args.extensions).or(args.random_end).is_none() && nearest_limit.is_none() {
         return show(context, &args.target.market, None, async |_, market| print_auction_rules(market)).await;
     }
+    let keeps = context.has(Change::FieldPresence);
     let rules = api::AuctionRules {
         extension_seconds: args.extension.unwrap_or(0),
-        extensions_max: args.extensions.unwrap_or(AuctionRules::default().extensions_max.into()),
+        extensions_max: args.extensions.unwrap_or(if keeps {
+            0
+        } else {
+            AuctionRules::default().extensions_max.into()
+        }),
         random_end_seconds: args.random_end.unwrap_or(0),
         nearest_limit: args.nearest_limit,
     };
@@ -187,9 +197,16 @@ async fn auction_rules(context: &mut Context, args: Rules) -> Result<(), CliErro
         None => u64::try_from(random_id().0 & u128::from(u64::MAX)).unwrap_or(u64::MAX).max(1),
     };
     let market = context.names.market(&args.target.market).await?.market;
-    let set = api::SetAuctionRules { market_id: market.market_id, rules: Some(rules), seed };
+    let clear = context.cleared(api::ClearedSettings {
+        extension_seconds: args.extension == Some(0),
+        extensions_max: args.extensions == Some(0),
+        random_end_seconds: args.random_end == Some(0),
+        nearest_limit: args.between_limits,
+        ..Default::default()
+    });
+    let set = api::SetAuctionRules { market_id: market.market_id, rules: Some(rules), seed, clear };
     context.execute(args.target.key, Body::SetAuctionRules(set)).await?;
-    let old = market.auction_rules.unwrap_or(rules);
+    let old = market.auction_rules.filter(|_| !keeps).unwrap_or(rules);
     warn_of_reset("--extension", &old.extension_seconds, &rules.extension_seconds);
     warn_of_reset("--extensions", &old.extensions_max, &rules.extensions_max);
     warn_of_reset("--random-end", &old.random_end_seconds, &rules.random_end_seconds);

@@ -164,6 +164,11 @@ async fn set_protection(context: &mut Context, protect: Protect) -> Result<(), C
         traded_max: limit("--traded-max", protect.traded_max)?,
         net_max: limit("--net-max", protect.net_max)?,
         block_ms: protect.block.unwrap_or(0),
+        clear: context.cleared(api::ClearedSettings {
+            all: protect.none,
+            block_ms: protect.block == Some(0),
+            ..Default::default()
+        }),
     };
     context.execute(protect.key, Body::SetQuoteProtection(set)).await
 }

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use counterfoil_core::command::OrderLine;
 use counterfoil_core::event::{DemandDelivered, EventBody, Posting, RecordView, TradeTerms};
 use counterfoil_core::types::{
     AccountId, Amount, AssetId, PlanId, PlanLineId, PlanState, PlantId, Sequence, StockMoveKind,
@@ -29,6 +30,8 @@ pub struct Deliveries {
     largest: BTreeMap<Sequence, Taken>,
     /// All stock that the record's correction adds, if an earlier version of its trade had some of it.
     added_again: Option<Taken>,
+    /// The line that the record's issue names.
+    named: Option<OrderLine>,
 }
 
 impl Fold {
@@ -41,7 +44,9 @@ impl Fold {
             self.planning.deliveries.upgraded_after
         };
         let largest = std::mem::take(&mut self.planning.deliveries.largest);
-        self.planning.deliveries = Deliveries { is_reversal, upgraded_after, largest, ..Deliveries::default() };
+        let reopens = record.bodies().any(|body| matches!(body, EventBody::ReceiptTermsSet(it) if it.reopen_demand));
+        let undos = Vec::from_iter(reopens.then_some(record.sequence));
+        self.planning.deliveries = Deliveries { is_reversal, upgraded_after, largest, undos, ..Deliveries::default() };
     }
 
     /// Notes what an event delivered or undid. A return to a supplier is neither.
@@ -49,6 +54,11 @@ impl Fold {
         let deliveries = &mut self.planning.deliveries;
         match body {
             EventBody::StockMoved(moved) if moved.kind == StockMoveKind::Return => {}
+            EventBody::StockMoved(moved) if moved.cancels.is_some() => deliveries.undos.push(event),
+            EventBody::StockMoved(moved) => {
+                deliveries.named = moved.order_line;
+                self.note_taken(event, postings);
+            }
             EventBody::TradeCancelled(cancelled) => {
                 deliveries.cancelled = Some(cancelled.trade.terms);
                 deliveries.undos.push(event);
@@ -112,11 +122,16 @@ impl Fold {
 
     /// Checks and applies the lines of a delivery, or of an undo.
     pub(super) fn change_demand(&mut self, demand: &DemandDelivered, is_restored: bool) {
-        if !self.planning.deliveries.undos.contains(&demand.movement) {
+        let is_undo = self.planning.deliveries.undos.contains(&demand.movement);
+        if !is_undo {
             assert!(!is_restored, "only an undo restores demand: {demand:?}");
             let mut later = self.planning.deliveries.taken.split_off(&demand.movement);
             self.assert_deliveries_reported();
-            let expected = self.consumed_demand(&later.remove(&demand.movement).expect("the event removed stock"));
+            let taken = later.remove(&demand.movement).expect("the event removed stock");
+            let expected = match self.planning.deliveries.named {
+                Some(named) => vec![((named.plan, named.line), taken.values().flat_map(|it| it.values()).sum())],
+                None => self.consumed_demand(&taken),
+            };
             let lines = demand.lines.iter().map(|it| ((it.plan, it.line), it.quantity.0));
             if let Some(added) = self.planning.deliveries.added_again.take() {
                 // Units that the trade had before return to their lines, which may have ended.
@@ -137,7 +152,11 @@ impl Fold {
             let delivered = open.delivered.entry(it.line).or_default();
             *delivered = if is_restored { *delivered - it.quantity.0 } else { *delivered + it.quantity.0 };
             assert_eq!(*delivered, it.delivered.0);
-            assert!(is_restored || it.delivered <= open.lines[&it.line].quantity, "a line is overfilled: {it:?}");
+            // Undoing an undo fills the same lines, even if other deliveries have filled them since.
+            assert!(
+                is_restored || is_undo && demand.is_final || it.delivered <= open.lines[&it.line].quantity,
+                "a line is overfilled: {it:?}"
+            );
         }
     }
 

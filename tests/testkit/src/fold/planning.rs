@@ -155,6 +155,11 @@ impl Fold {
                 };
                 assert!(kept, "{returned:?}");
             }
+            EventBody::PurchaseRestored(restored) => {
+                let before = self.planning.purchases.insert(restored.purchase.id, restored.purchase);
+                assert!(before.is_none_or(|before| before.received != restored.purchase.received), "{restored:?}");
+                self.planning.terms.extend(restored.terms.map(|terms| (terms.purchase, terms)));
+            }
             other => unreachable!("{other:?} is not a planning event"),
         }
     }

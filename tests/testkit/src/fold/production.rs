@@ -21,6 +21,8 @@ pub(super) type Changes = Vec<(AccountId, AssetId, i64, i64)>;
 /// The production state rebuilt from the journal.
 #[derive(Debug, Clone, Default)]
 pub struct Production {
+    /// The stock movements that have not been cancelled, by event.
+    pub movements: BTreeMap<Sequence, StockMoved>,
     /// The latest definition of each plant.
     pub plants: BTreeMap<PlantId, DefinePlant>,
     /// The calendars of the plants that have one.
@@ -90,7 +92,18 @@ impl Fold {
                 }
                 Vec::new()
             }
-            EventBody::StockMoved(moved) => self.stock_moved(moved),
+            EventBody::StockMoved(moved) => {
+                match moved.cancels {
+                    Some(cancelled) => {
+                        let original =
+                            self.production.movements.remove(&cancelled.sequence).expect("it is cancelled once");
+                        let opposite = (original.kind, original.to, original.from, original.asset, original.quantity);
+                        assert_eq!((cancelled.kind, moved.from, moved.to, moved.asset, moved.quantity), opposite);
+                    }
+                    None => _ = self.production.movements.insert(sequence, (**moved).clone()),
+                }
+                self.stock_moved(moved)
+            }
             EventBody::LotsMoved(_)
             | EventBody::BlockedStock(_)
             | EventBody::PartsReleased(_)
@@ -192,6 +205,7 @@ impl Fold {
         };
         match kind {
             StockMoveKind::Receipt => drop(plant_of(to)),
+            StockMoveKind::Cancellation => drop(plant_of(location)),
             StockMoveKind::Issue | StockMoveKind::Return => drop(plant_of(from)),
             StockMoveKind::Scrap => assert_eq!(to, plant_of(from).scrap),
             StockMoveKind::Move => drop((plant_of(from), plant_of(to))),
@@ -205,7 +219,7 @@ impl Fold {
             }
         }
         assert!([from, to].contains(&location) && counted.is_some() == (kind == StockMoveKind::Count));
-        assert!(quantity.0 > 0 || kind == StockMoveKind::Count);
+        assert!(quantity.0 > 0 || moved.cancels.map_or(kind, |original| original.kind) == StockMoveKind::Count);
         if quantity.0 == 0 {
             return Vec::new();
         }

@@ -87,8 +87,10 @@ impl Generator {
         }
         let mut annotations = self.annotations(rng, &command.body);
         let zeros = command.body.zero_settings();
-        if zeros != 0 && fold.level >= Setting::KEPT_SINCE && rng.chance(60) {
-            annotations.kept = zeros & (rng.next() | rng.next()) as u32;
+        let is_limit =
+            matches!(command.body, Body::SetAccountAsset(_) | Body::SetTradingLimits(_) | Body::SetPriceBands(_));
+        if is_limit && zeros != 0 && fold.level >= Setting::KEPT_SINCE && rng.chance(60) {
+            annotations.kept = zeros & (rng.next() | rng.next());
         }
         if rng.chance(30) {
             // A key of exactly 16 bytes is its own id and is not stored, so these keys are longer.

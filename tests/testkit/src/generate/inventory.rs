@@ -26,7 +26,7 @@ impl Generator {
         if fold.level < INVENTORY_SINCE {
             return body;
         }
-        match body {
+        let body = match body {
             Body::ReceiveGoods(it) if rng.chance(60) => self.receive_goods(it.receipt, rng, fold),
             // A return from the account that the issue would have delivered to.
             Body::IssueStock(IssueStock { location, asset, quantity, to, .. }) if rng.chance(15) => {
@@ -50,10 +50,11 @@ impl Generator {
             }
             Body::SetLot(_) | Body::ReturnMaterials(_) if rng.chance(30) => issued_lot(rng, fold).unwrap_or(body),
             body => body,
-        }
+        };
+        self.name_documents(body, rng, fold)
     }
 
-    fn exact_price(&self, rng: &mut Rng) -> ExactPrice {
+    pub(super) fn exact_price(&self, rng: &mut Rng) -> ExactPrice {
         let amount = if self.swarm.huge { self.units(rng).0 } else { rng.below(90) };
         let millionths = if rng.chance(50) { rng.below(ExactPrice::UNIT.into()) as u32 } else { 0 };
         ExactPrice { amount: Price(amount), millionths, per: self.units(rng) }
@@ -72,6 +73,7 @@ impl Generator {
             price: (delivery.is_none() && rng.chance(60)).then(|| self.exact_price(rng)),
             allow_excess: is_purchase && rng.chance(60),
             delivery,
+            reopen_demand: false,
         };
         // An expiry date often comes with a lot number that is already in use.
         let receipt = match receipt {

@@ -212,7 +212,7 @@ impl Generator {
         let from = if rng.chance(90) { BANK } else { self.account(rng) };
         let receipt = rng.chance(60).then_some(PurchaseReceipt { from, lot: None });
         let quantity = self.units(rng);
-        Body::from(ReceivePurchase { purchase, quantity, receipt })
+        Body::from(ReceivePurchase { purchase, quantity, receipt, earlier_receipt: None, refuse_ambiguous: false })
     }
 }
 

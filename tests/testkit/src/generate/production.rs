@@ -188,17 +188,19 @@ impl Generator {
                 let from = if rng.chance(80) { BANK } else { self.account(rng) };
                 Body::from(ReceiveStock { location, asset, quantity, from, lot })
             }
-            2 => Body::IssueStock(IssueStock { location, asset, quantity, to: self.account(rng), lot }),
+            2 => {
+                Body::IssueStock(IssueStock { location, asset, quantity, to: self.account(rng), lot, order_line: None })
+            }
             3 => {
                 let amount = quantity.0.min(i64::MAX as u64) as i64;
                 let difference = Amount(if rng.chance(50) { amount } else { -amount });
-                Body::AdjustStock(AdjustStock { location, asset, difference, lot, reason })
+                Body::AdjustStock(AdjustStock { location, asset, difference, lot, reason, require_lot: false })
             }
             4 | 5 => {
                 let there = fold.held(location, asset).posted.max(0).unsigned_abs();
                 let counted =
                     Quantity(if rng.chance(80) { (there + rng.below(5)).saturating_sub(2) } else { quantity.0 });
-                Body::CountStock(CountStock { location, asset, counted, lot, reason })
+                Body::CountStock(CountStock { location, asset, counted, lot, reason, require_lot: false })
             }
             6 => Body::ScrapStock(ScrapStock { location, asset, quantity, lot, reason }),
             _ => Body::MoveStock(MoveStock { from: location, to: self.location(rng), asset, quantity, lot }),
@@ -213,7 +215,14 @@ impl Generator {
         let is_blocked = |lot| production.lot_terms.get(&lot).is_some_and(|terms| terms.is_blocked());
         if let Some(&(location, asset, lot)) = stocked().find(|&&(_, asset, lot)| is_blocked((asset, lot))) {
             let (quantity, to) = (Quantity(1), self.account(rng));
-            return Some(Body::IssueStock(IssueStock { location, asset, quantity, to, lot: Some(lot) }));
+            return Some(Body::IssueStock(IssueStock {
+                location,
+                asset,
+                quantity,
+                to,
+                lot: Some(lot),
+                order_line: None,
+            }));
         }
         let &(_, asset, lot) = stocked().next_back()?;
         Some(Body::SetLot(SetLot { asset, lot, change: LotChange::Quarantine(Code::new("CRACKS")?) }))
@@ -302,7 +311,11 @@ impl Generator {
     pub(super) fn set_work_order(&self, rng: &mut Rng, fold: &Fold) -> Body {
         let orders = || fold.production.orders.values().map(|open| &open.order);
         if let Some(held) = orders().find(|order| order.held).filter(|_| rng.chance(50)) {
-            return Body::SetWorkOrder(SetWorkOrder { work_order: held.id, change: WorkOrderChange::Resume });
+            return Body::SetWorkOrder(SetWorkOrder {
+                work_order: held.id,
+                change: WorkOrderChange::Resume,
+                unused_materials: None,
+            });
         }
         match rng.below(10) {
             0..2 => return self.replan(rng, fold),
@@ -318,7 +331,7 @@ impl Generator {
             Some(WorkOrderState::Completed) if rng.chance(70) => WorkOrderChange::Close,
             _ => *rng.pick(WorkOrderChange::ALL),
         };
-        Body::SetWorkOrder(SetWorkOrder { work_order, change })
+        Body::SetWorkOrder(SetWorkOrder { work_order, change, unused_materials: None })
     }
 
     fn material(&self, rng: &mut Rng, fold: &Fold, open: Option<&OpenOrder>) -> Material {
@@ -374,7 +387,7 @@ impl Generator {
         let good = Quantity(more + if rng.chance(30) { left } else { rng.below(left.clamp(1, 8) + 1) });
         let (scrap, loss) = (Quantity(rng.below(6) / 5), Quantity(rng.below(6) / 5));
         let lot = rng.chance(20).then(|| Code::new(&format!("RUN-{}", rng.below(5))).expect("a code"));
-        Body::CompleteWorkOrder(CompleteWorkOrder { work_order, good, scrap, loss, lot })
+        Body::CompleteWorkOrder(CompleteWorkOrder { work_order, good, scrap, loss, lot, missing_issues: None })
     }
 
     /// Returns a redefinition or an invalid definition.

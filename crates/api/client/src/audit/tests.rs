@@ -93,8 +93,9 @@ fn accounting_changes_have_sentences() {
 #[test]
 fn market_administration_has_sentences() {
     let amend = api::AmendMarket { market_id: 5, maker_fee: Some(0), taker_fee: Some(250), ..Default::default() };
-    let tier =
-        |rates| Body::FeeTierSet(api::SetFeeTier { tier: "MM".to_owned(), market_id: 0, rates, unit_fees: None });
+    let tier = |rates| {
+        Body::FeeTierSet(api::SetFeeTier { tier: "MM".to_owned(), market_id: 0, rates, unit_fees: None, clear: None })
+    };
     let rebate = api::FeeRates { maker_fee: -100, taker_fee: 300 };
     let rules =
         api::AuctionRules { extension_seconds: 60, extensions_max: 1, random_end_seconds: 30, nearest_limit: false };
@@ -107,7 +108,7 @@ fn market_administration_has_sentences() {
         (tier(Some(rebate)), "fee tier set: tier MM, rates (maker fee -0.01%, taker fee 0.03%)"),
         (tier(None), "fee tier set: tier MM, rates none"),
         (
-            Body::AuctionRulesSet(api::SetAuctionRules { market_id: 5, rules: Some(rules), seed: 7 }),
+            Body::AuctionRulesSet(api::SetAuctionRules { market_id: 5, rules: Some(rules), seed: 7, clear: None }),
             "auction rules set: market 5, rules (extension seconds 60, extensions max 1, random end seconds 30)",
         ),
     ] {

@@ -147,7 +147,12 @@ impl HoursBasis {
         let (calendar, mut edited) = self.edited(new, edit)?;
         edited.drop_past_dates(ledger_time(self.now)?)?;
         let changes = fixed_schedule(&edited, &find_zone(&calendar)?, self.now)?;
-        Ok(api::SetTradingHours { market_id: self.market_id, changes, calendar: Some(with_dates(calendar, &edited)) })
+        Ok(api::SetTradingHours {
+            market_id: self.market_id,
+            changes,
+            calendar: Some(with_dates(calendar, &edited)),
+            clear: None,
+        })
     }
 
     /// Like [`Self::command`], but the ledger computes the schedule and edits the stored calendar. Requires feature
@@ -173,7 +178,12 @@ impl HoursBasis {
         if is_new {
             let mut calendar = with_dates(calendar, &edited);
             calendar.last_date = last_date.unwrap_or(calendar.last_date);
-            let set = api::SetTradingHours { market_id: self.market_id, changes: Vec::new(), calendar: Some(calendar) };
+            let set = api::SetTradingHours {
+                market_id: self.market_id,
+                changes: Vec::new(),
+                calendar: Some(calendar),
+                clear: None,
+            };
             return Ok(api::command::Body::SetTradingHours(Box::new(set)));
         }
         let edit = counterfoil_proto::convert::ToWire::to_wire(&edit.to_core());

@@ -25,7 +25,7 @@ two_way! {
 
     SetRateLimits { principal }
     incoming { limits: wire.limits.as_ref().map_or(Ok(RateLimits::default()), |it| FromWire::from_wire(it, "limits"))? }
-    outgoing { limits: Some(it.limits.to_wire()) };
+    outgoing { limits: Some(it.limits.to_wire()), clear: None };
 
     AddToken { principal, secret_hash: hash, expires_at, parent_token_id: parent };
     RemoveToken { token_id: token };

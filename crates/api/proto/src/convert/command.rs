@@ -210,6 +210,8 @@ bodies! {
     SetKeyWindow,
     SetRateLimits,
     MarkClosingEntry,
+    CancelMovement,
+    CorrectPrice,
     AddAuditEntry,
     EditTradingCalendar,
     CancelMarketOrders,

@@ -210,6 +210,8 @@ bodies! {
     KeyWindowSet,
     RateLimitsSet,
     ClosingEntryMarked,
+    PurchaseRestored,
+    PriceCorrected,
     AccessSet,
     RightMissing,
     CommandDenied,

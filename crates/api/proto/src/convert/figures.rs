@@ -54,6 +54,7 @@ pub(super) fn figures(figures: &[Figure]) -> Option<Box<pb::RejectionFigures>> {
             Figure::WaitingFor(it) => wire.waiting_for_account_id = it.0,
             Figure::CancelledAt(it) => wire.cancelled_at_sequence = it.0,
             Figure::ReplacedBy(it) => wire.replaced_by_trade_id = it.0,
+            Figure::LaterMovement(it) => wire.later_movement_sequence = it.0,
         }
     }
     Some(wire)

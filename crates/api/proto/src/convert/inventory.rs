@@ -8,14 +8,32 @@ two_way! {
     ReceiveGoods { receipt, terms = or(ReceiptTerms::default()) }
     incoming { older_form: false }
     check terms_suit_receipt;
-    ReceiptTerms { expires_day: expires, price, allow_excess, delivery_sequence: delivery };
+    ReceiptTerms { expires_day: expires, price, allow_excess, delivery_sequence: delivery }
+    incoming { reopen_demand: since_5!(wire.reopen_demand == Some(true), false) }
+    outgoing { #[cfg(feature = "api-5")] reopen_demand: it.reopen_demand.then_some(true) };
     ReceiveStock { location_id: location, asset_id: asset, quantity, from_account_id: from, lot };
-    ReceivePurchase { purchase_id: purchase, quantity, receipt };
+    ReceivePurchase { purchase_id: purchase, quantity, receipt }
+    incoming {
+        earlier_receipt: FromWire::from_wire(&since_5!(wire.earlier_receipt_sequence, 0_u64), "earlier_receipt_sequence")?,
+        refuse_ambiguous: since_5!(wire.refuse_ambiguous, false),
+    }
+    outgoing {
+        #[cfg(feature = "api-5")] earlier_receipt_sequence: it.earlier_receipt.to_wire(),
+        #[cfg(feature = "api-5")] refuse_ambiguous: it.refuse_ambiguous,
+    }
+    check names_one_receipt;
     PurchaseReceipt { from_account_id: from, lot };
 
-    IssueStock { location_id: location, asset_id: asset, quantity, to_account_id: to, lot };
-    AdjustStock { location_id: location, asset_id: asset, difference = difference, lot, reason };
-    CountStock { location_id: location, asset_id: asset, counted = or_zero, lot, reason };
+    IssueStock { location_id: location, asset_id: asset, quantity, to_account_id: to, lot }
+    incoming { order_line: FromWire::from_wire(&since_5!(wire.order_line, None::<pb::OrderLine>), "order_line")? }
+    outgoing { #[cfg(feature = "api-5")] order_line: it.order_line.to_wire() };
+    OrderLine { plan_id: plan, line_id: line };
+    AdjustStock { location_id: location, asset_id: asset, difference = difference, lot, reason }
+    incoming { require_lot: since_5!(wire.require_lot, false) }
+    outgoing { #[cfg(feature = "api-5")] require_lot: it.require_lot };
+    CountStock { location_id: location, asset_id: asset, counted = or_zero, lot, reason }
+    incoming { require_lot: since_5!(wire.require_lot, false) }
+    outgoing { #[cfg(feature = "api-5")] require_lot: it.require_lot };
     ScrapStock { location_id: location, asset_id: asset, quantity, lot, reason };
     MoveStock { from_location_id: from, to_location_id: to, asset_id: asset, quantity, lot };
 
@@ -37,9 +55,12 @@ two_way! {
 
     RevalueStock { plant_id: plant, item_id: item, change, reason };
     CarryOverValue { plant_id: plant, item_id: item, value };
+    CancelMovement { movement_sequence: movement, reason };
+    CorrectPrice { goods, price, reason };
 }
 
 oneof! { receive_goods::Receipt as Receipt { Stock(stock): Stock, Purchase(purchase): Purchase } }
+oneof! { correct_price::Goods as ReceivedGoods { ReceiptSequence(receipt_sequence): Receipt, PurchaseId(purchase_id): Purchase } }
 oneof! { revalue_stock::Change as Revaluation { Price(price): Price, AddedValue(added_value): By } }
 
 one_way! {
@@ -54,7 +75,13 @@ one_way! {
         counted,
         lot,
         reason,
+        order_line,
+    }
+    outgoing {
+        cancelled_sequence: it.cancels.map_or(0, |original| original.sequence.0),
+        cancelled_kind: it.cancels.map_or(0, |original| original.kind.to_wire()),
     };
+    PriceCorrected { plant_id: plant, item_id: item, quantity, correction };
     StockValued { changes };
     ValueChange { plant_id: plant, item_id: item, cause, work_order_id: work_order }
     outgoing {
@@ -74,6 +101,14 @@ fn difference(number: &i64, field: &str) -> Validated<Amount> {
     Ok(Amount(*number))
 }
 
+fn names_one_receipt(it: &ReceivePurchase) -> Validated<()> {
+    forbid(
+        it.receipt.is_some() && it.earlier_receipt.is_some(),
+        "earlier_receipt_sequence",
+        "cannot be combined with receipt",
+    )
+}
+
 fn terms_suit_receipt(it: &ReceiveGoods) -> Validated<()> {
     let terms = it.terms;
     let lot = match &it.receipt {
@@ -88,6 +123,7 @@ fn terms_suit_receipt(it: &ReceiveGoods) -> Validated<()> {
             purchase.receipt.and_then(|receipt| receipt.lot)
         }
     };
+    forbid(terms.reopen_demand && terms.delivery.is_none(), "terms.reopen_demand", "requires delivery_sequence")?;
     forbid(terms.expires.is_some() && lot.is_none(), "terms.expires_day", "requires a receipt with a lot number")
 }
 

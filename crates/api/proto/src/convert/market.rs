@@ -31,14 +31,16 @@ two_way! {
 
     SetFeeTier { tier, market_id: market, rates }
     incoming { unit_fees: or(&wire.unit_fees, "unit_fees", UnitFees::default())? }
-    outgoing { unit_fees: unless_default(&it.unit_fees) }
+    outgoing { unit_fees: unless_default(&it.unit_fees), #[cfg(feature = "api-5")] clear: None }
     check unit_fees_have_a_unit;
     UnitFees { maker_per_unit: maker, taker_per_unit: taker, minimum = or_zero, maximum = or_zero };
     FeeRates { maker_fee: maker, taker_fee: taker };
     AssignFeeTier { account_id: account, tier };
     AssignSelfTradeGroup { account_id: account, group };
 
-    SetAuctionRules { market_id: market, rules = or(AuctionRules::default()), seed } check random_end_has_seed;
+    SetAuctionRules { market_id: market, rules = or(AuctionRules::default()), seed }
+    outgoing { #[cfg(feature = "api-5")] clear: None }
+    check random_end_has_seed;
     AuctionRules {
         extension_seconds = at_most(Self::SECONDS_MAX),
         extensions_max = at_most(Self::EXTENSIONS_MAX),
@@ -67,7 +69,7 @@ one_way! {
     AuctionExtended { market_id: market, until_time: until, price, next_phase };
     AuctionEnded { market_id: market, price, quantity };
     // The seed is secret.
-    SetAuctionRules as AuctionRulesSet { market_id: market, rules } unmapped { seed };
+    SetAuctionRules as AuctionRulesSet { market_id: market, rules } outgoing { #[cfg(feature = "api-5")] clear: None } unmapped { seed };
 }
 
 /// Converts settings that are omitted if all their fields are zero.

@@ -23,6 +23,7 @@ two_way! {
         holidays = list(Self::HOLIDAYS_MAX),
         seconds_per_day = non_zero,
     }
+    outgoing { #[cfg(feature = "api-5")] clear: None }
     check holidays_ascend;
 
     DefineItem {
@@ -36,7 +37,8 @@ two_way! {
         currency_asset_id: currency,
         phantom,
         lot_tracked,
-    };
+    }
+    outgoing { #[cfg(feature = "api-5")] clear: None };
     DescribeItem { asset_id: asset, name, description, units, substitutes, suppliers, fine_cost = if_set(or_zero) };
     UpdateItem {
         describe,
@@ -85,7 +87,9 @@ two_way! {
     incoming { key: PolicyKey::from_wire(wire, "")? }
     outgoing { ..it.key.to_wire() }
     check policy_is_consistent;
-    SetStockPolicy as PolicyKey { plant_id: plant, item_id: item, location_id: location } unmapped { policy };
+    SetStockPolicy as PolicyKey { plant_id: plant, item_id: item, location_id: location }
+    outgoing { #[cfg(feature = "api-5")] clear: None }
+    unmapped { policy };
     StockPolicy {
         safety_stock = or_zero,
         reorder_point = or_zero,
@@ -95,7 +99,9 @@ two_way! {
     };
 
     SetWorkCentre { capacity } incoming { key: WorkCentreKey::from_wire(wire, "")? } outgoing { ..it.key.to_wire() };
-    SetWorkCentre as WorkCentreKey { plant_id: plant, work_centre: name } unmapped { capacity };
+    SetWorkCentre as WorkCentreKey { plant_id: plant, work_centre: name }
+    outgoing { #[cfg(feature = "api-5")] clear: None }
+    unmapped { capacity };
     Capacity { seconds_per_day, days = list(Self::DAYS_MAX) } check days_ascend;
     DayCapacity { on_day: day, working_seconds: seconds };
 }

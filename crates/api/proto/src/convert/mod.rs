@@ -27,7 +27,7 @@ mod quotes;
 pub mod request;
 pub mod result;
 #[cfg(feature = "api-5")]
-mod settings;
+pub mod settings;
 mod supply;
 #[cfg(test)]
 mod tests;
@@ -46,6 +46,7 @@ pub use crate::keys::{self, id_bytes};
 #[cfg(test)]
 mod enum_tests {
     use crate::v1 as pb;
+    use counterfoil_vocabulary::command::{MissingIssues, UnusedMaterials};
     use counterfoil_vocabulary::types::{
         AccountState, AccountType, AssetKind, AuctionKind, CancelReason, OrderStatus, OverIssue, Phase, PhaseSetter,
         PlanState, Role, SelfTradePrevention, Side, Source, StockMoveKind, TimeInForce, WorkOrderChange,
@@ -94,6 +95,8 @@ mod enum_tests {
         same!(PlanState, pb::PlanState, "PLAN_STATE");
         same!(WorkOrderState, pb::WorkOrderState, "WORK_ORDER_STATE");
         same!(WorkOrderChange, pb::WorkOrderChange, "WORK_ORDER_CHANGE");
+        same!(MissingIssues, pb::MissingIssues, "MISSING_ISSUES");
+        same!(UnusedMaterials, pb::UnusedMaterials, "UNUSED_MATERIALS");
         same!(Role, pb::Role, "ROLE");
         same!(AccountType, pb::AccountType, "ACCOUNT_TYPE");
         same!(counterfoil_vocabulary::types::ValueAccount, pb::ValueAccount, "VALUE_ACCOUNT");

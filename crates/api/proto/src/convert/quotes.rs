@@ -40,6 +40,7 @@ two_way! {
         net_max = or_zero,
         block_ms = at_most(SetQuoteProtection::MILLISECONDS_MAX),
     }
+    outgoing { clear: None }
     check limit_has_a_window;
 }
 

@@ -52,7 +52,10 @@ one_way! {
     PurchasePlanned { purchase };
     PurchaseLinked { purchase };
     PurchaseClosed { purchase };
-    PurchaseReceived { purchase, quantity };
+    PurchaseReceived { purchase, quantity }
+    outgoing { receipt_sequences: it.receipts.iter().flatten().map(|event| event.0).collect() };
+    PurchaseRestored {}
+    outgoing { purchase: Some(it.terms.map_or_else(|| it.purchase.to_wire(), |terms| ordered(&it.purchase, &terms))) };
     PurchasePriced { purchase_id: purchase, price };
     PurchaseOrdered {} outgoing { purchase: Some(ordered(&it.purchase, &it.terms)) };
     PurchaseConfirmed {} outgoing { purchase: Some(ordered(&it.purchase, &it.terms)) };

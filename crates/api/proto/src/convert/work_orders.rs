@@ -20,7 +20,9 @@ two_way! {
         over_issue = or(OverIssue::Refuse),
     };
     ReleaseWorkOrder { work_order_id: work_order, partial };
-    SetWorkOrder { work_order_id: work_order, change };
+    SetWorkOrder { work_order_id: work_order, change }
+    incoming { unused_materials: FromWire::from_wire(&since_5!(wire.unused_materials, 0_i32), "unused_materials")? }
+    outgoing { #[cfg(feature = "api-5")] unused_materials: it.unused_materials.to_wire() };
     ReplanWorkOrder { work_order_id: work_order, quantity, start_day: start, due_day: due = due_day(wire.start_day) };
 
     Material { component_id: component, quantity, lot };
@@ -36,7 +38,9 @@ two_way! {
         scrap = or_zero,
         loss = or_zero,
         lot,
-    };
+    }
+    incoming { missing_issues: FromWire::from_wire(&since_5!(wire.missing_issues, 0_i32), "missing_issues")? }
+    outgoing { #[cfg(feature = "api-5")] missing_issues: it.missing_issues.to_wire() };
     UndoCompletion {
         work_order_id: work_order,
         good = good(wire.scrap, wire.loss),

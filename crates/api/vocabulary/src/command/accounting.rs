@@ -27,7 +27,7 @@ record! {
         /// The connection that must own one of the caller's gateway sessions. A command also has `request_hash`.
         7 => pub owner: Option<OwnerId>,
         /// The mask of the [settings](super::Setting) that keep their values. It is never set in an event.
-        8 => pub kept: u32,
+        8 => pub kept: u64,
         /// Whether the command is only [previewed](super::Command::make_preview). It is never set in an event.
         9 => pub is_preview: bool,
     }

@@ -128,7 +128,17 @@ mod tests {
         assert_released_encoding(27, 2, SetMarketSchedule { market: MarketId(6), changes: Vec::new() });
         assert_released_encoding(34, 2, DescribeItem { asset, ..DescribeItem::default() });
         assert_released_encoding(40, 1, ReceiveStock { location, asset, quantity, from: account, lot: Some(code) });
-        assert_released_encoding(64, 1, ReceivePurchase { purchase: PurchaseId(7), quantity, receipt: None });
+        assert_released_encoding(
+            64,
+            1,
+            ReceivePurchase {
+                purchase: PurchaseId(7),
+                quantity,
+                receipt: None,
+                earlier_receipt: None,
+                refuse_ambiguous: false,
+            },
+        );
 
         let order = PlacePurchaseOrder { plant: PlantId(8), location, supplier: account, number: code, lines: vec![] };
         assert_released_encoding(67, 2, order);

@@ -1,9 +1,10 @@
 //! The feature levels of commands that gained a field or a value after their introduction.
 
 use super::{
-    AddToken, AmendMarket, CancelSessionAfter, CreateAccount, CreateAsset, CreateMarket, DefinePlant, Disassemble,
-    EnterOrder, NewOrder, OrderTerm, ReverseTransaction, SetAccountAsset, SetAccountState, SetFeeTier,
-    SetReferencePrice, SetRole, SetTradingHours, TradingCalendar, Transaction, UnitFees,
+    AddToken, AdjustStock, AmendMarket, CancelSessionAfter, CompleteWorkOrder, CountStock, CreateAccount, CreateAsset,
+    CreateMarket, DefinePlant, Disassemble, EnterOrder, IssueStock, NewOrder, OrderTerm, Receipt, ReceiveGoods,
+    ReceivePurchase, ReverseTransaction, SetAccountAsset, SetAccountState, SetFeeTier, SetReferencePrice, SetRole,
+    SetTradingHours, SetWorkOrder, TradingCalendar, Transaction, UnitFees,
 };
 use crate::rules::{AUCTION_KINDS_SINCE, HELD_LEASES_SINCE, LEASES_SINCE, SESSIONS_SINCE};
 use crate::types::{AccountState, Over, Phase, Role, TimeInForce};
@@ -165,6 +166,59 @@ impl Disassemble {
     #[inline]
     pub(super) const fn since(&self) -> u32 {
         if self.options.is_some() { 4 } else { 2 }
+    }
+}
+
+impl IssueStock {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        if self.order_line.is_some() { 5 } else { 1 }
+    }
+}
+
+impl AdjustStock {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        if self.require_lot { 5 } else { 1 }
+    }
+}
+
+impl CountStock {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        if self.require_lot { 5 } else { 1 }
+    }
+}
+
+impl SetWorkOrder {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        if self.unused_materials.is_some() { 5 } else { 1 }
+    }
+}
+
+impl CompleteWorkOrder {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        if self.missing_issues.is_some() { 5 } else { 1 }
+    }
+}
+
+impl ReceivePurchase {
+    #[inline]
+    pub(super) const fn since(&self) -> u32 {
+        if self.earlier_receipt.is_some() || self.refuse_ambiguous { 5 } else { 1 }
+    }
+}
+
+impl ReceiveGoods {
+    #[inline]
+    pub(super) fn since(&self) -> u32 {
+        match &self.receipt {
+            _ if self.terms.reopen_demand => 5,
+            Receipt::Purchase(receive) => receive.since().max(3),
+            Receipt::Stock(_) => 3,
+        }
     }
 }
 

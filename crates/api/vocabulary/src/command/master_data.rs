@@ -230,6 +230,7 @@ record! {
 
 record! {
     /// The working time of a work centre.
+    #[derive(Default)]
     pub struct Capacity {
         /// The working time on each of the plant's working days.
         pub seconds_per_day: u32,

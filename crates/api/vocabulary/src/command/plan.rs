@@ -144,6 +144,13 @@ record! {
         /// were bought on a market or received separately.
         pub receipt: Option<PurchaseReceipt>,
     }
+    optional {
+        /// Without `receipt`: the event that brought the goods into stock. If omitted, the supplier's newest receipts are
+        /// assigned to the purchase.
+        1 => pub earlier_receipt: Option<Sequence>,
+        /// Whether the command is rejected if it names no receipt, and the supplier's receipts leave a choice.
+        2 => pub refuse_ambiguous: bool,
+    }
 }
 
 record! {

@@ -1,6 +1,7 @@
 //! Production and inventory commands.
 
-use crate::codec::record;
+use super::OrderLine;
+use crate::codec::{numbered, record};
 use crate::types::{
     AccountId, Amount, AssetId, Attrition, BomVersion, Code, Day, LotRule, OverIssue, PlantId, Price, Quantity, Source,
     WorkOrderChange, WorkOrderId,
@@ -191,6 +192,10 @@ record! {
         /// The lot to issue from. If omitted, the usable lots that expire first are taken, then the oldest.
         pub lot: Option<Code>,
     }
+    optional {
+        /// The demand line that the goods fill. If omitted, they fill the receiver's lines by due day.
+        1 => pub order_line: Option<OrderLine>,
+    }
 }
 
 record! {
@@ -207,6 +212,10 @@ record! {
         /// The reason code.
         pub reason: Code,
     }
+    optional {
+        /// Whether lot-tracked goods are rejected without `lot`.
+        1 => pub require_lot: bool,
+    }
 }
 
 record! {
@@ -222,6 +231,10 @@ record! {
         pub lot: Option<Code>,
         /// The reason for the count.
         pub reason: Code,
+    }
+    optional {
+        /// Whether lot-tracked goods are rejected without `lot`.
+        1 => pub require_lot: bool,
     }
 }
 
@@ -314,6 +327,22 @@ record! {
         /// The state change to apply.
         pub change: WorkOrderChange,
     }
+    optional {
+        /// What happens to unused materials if the change ends the order. If omitted, they are scrapped.
+        1 => pub unused_materials: Option<UnusedMaterials>,
+    }
+}
+
+numbered! {
+    /// What happens to the materials that were issued to an order that ends, and that no finished unit has used.
+    pub enum UnusedMaterials {
+        /// The command is rejected.
+        Refuse = 1,
+        /// They return to stock.
+        Return = 2,
+        /// They are written off as scrap.
+        Scrap = 3,
+    }
 }
 
 record! {
@@ -378,6 +407,22 @@ record! {
         pub loss: Quantity,
         /// The lot number of the good units. If omitted, lot-tracked goods get a generated number.
         pub lot: Option<Code>,
+    }
+    optional {
+        /// What happens if the finished units require more than was issued. If omitted, nothing is issued.
+        1 => pub missing_issues: Option<MissingIssues>,
+    }
+}
+
+numbered! {
+    /// What a completion does about the materials that its units require, and that have not been issued.
+    pub enum MissingIssues {
+        /// The command is rejected.
+        Refuse = 1,
+        /// They are issued now.
+        Issue = 2,
+        /// They stay in stock, and the products cost only what was issued.
+        Skip = 3,
     }
 }
 

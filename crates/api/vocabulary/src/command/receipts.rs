@@ -42,4 +42,8 @@ record! {
         /// cost of that delivery.
         pub delivery: Option<Sequence>,
     }
+    optional {
+        /// Whether a return reopens the demand lines that `delivery` filled.
+        1 => pub reopen_demand: bool,
+    }
 }

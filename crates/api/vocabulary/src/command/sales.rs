@@ -2,7 +2,18 @@
 
 use crate::codec::record;
 use crate::command::DemandLine;
-use crate::types::{AccountId, Code, PlantId};
+use crate::types::{AccountId, Code, PlanId, PlanLineId, PlantId};
+
+record! {
+    /// A line of a customer order, or of another firmed plan.
+    #[derive(Copy, PartialOrd, Ord)]
+    pub struct OrderLine {
+        /// The order.
+        pub plan: PlanId,
+        /// The line's number.
+        pub line: PlanLineId,
+    }
+}
 
 record! {
     /// Places a customer order with a plant. The order is stored as a plan whose demand is consumed by deliveries to

@@ -55,7 +55,7 @@ commands! {
         34 => DescribeItem as UpdateItem, 2;
         40 => ReceiveStock as ReceiveGoods, 1;
         49 => Salvage as Disassemble, it.disassemble.since().max(3);
-        64 => ReceivePurchase as ReceiveGoods, 1;
+        64 => ReceivePurchase as ReceiveGoods, it.since();
         67 => PlacePurchaseOrder as PlacePricedOrder, 2;
     }
 
@@ -110,11 +110,11 @@ commands! {
     /// Changes some fields of an item.
     37 => UpdateItem(Box<UpdateItem>), 3, PRODUCTION;
     /// Issues goods from stock.
-    41 => IssueStock(IssueStock), 1, PRODUCTION;
+    41 => IssueStock(IssueStock), it.since(), PRODUCTION;
     /// Adjusts stock by a known difference.
-    42 => AdjustStock(AdjustStock), 1, PRODUCTION;
+    42 => AdjustStock(AdjustStock), it.since(), PRODUCTION;
     /// Records a stock count and posts the difference.
-    43 => CountStock(CountStock), 1, PRODUCTION;
+    43 => CountStock(CountStock), it.since(), PRODUCTION;
     /// Scraps goods.
     44 => ScrapStock(ScrapStock), 1, PRODUCTION;
     /// Moves goods between locations.
@@ -124,13 +124,13 @@ commands! {
     /// Disassembles products.
     47 => Disassemble(Box<Disassemble>), it.since(), PRODUCTION;
     /// Receives goods into stock, with or without a purchase.
-    48 => ReceiveGoods(Box<ReceiveGoods>), 3, PRODUCTION;
+    48 => ReceiveGoods(Box<ReceiveGoods>), it.since(), PRODUCTION;
     /// Creates a work order.
     50 => CreateWorkOrder(CreateWorkOrder), 1, PRODUCTION;
     /// Reserves a work order's materials.
     51 => ReleaseWorkOrder(ReleaseWorkOrder), 1, PRODUCTION;
     /// Starts, holds, resumes or ends a work order.
-    52 => SetWorkOrder(SetWorkOrder), 1, PRODUCTION;
+    52 => SetWorkOrder(SetWorkOrder), it.since(), PRODUCTION;
     /// Issues materials to a work order.
     53 => IssueMaterials(IssueMaterials), 1, PRODUCTION;
     /// Returns materials from a work order to stock.
@@ -138,7 +138,7 @@ commands! {
     /// Reports work on an operation.
     55 => ReportOperation(ReportOperation), 1, PRODUCTION;
     /// Completes products of a work order.
-    56 => CompleteWorkOrder(CompleteWorkOrder), 1, PRODUCTION;
+    56 => CompleteWorkOrder(CompleteWorkOrder), it.since(), PRODUCTION;
     /// Changes a work order's quantity and dates.
     57 => ReplanWorkOrder(ReplanWorkOrder), 2, PRODUCTION;
     /// Reverses a reported completion.
@@ -183,6 +183,10 @@ commands! {
     83 => RevalueStock(Box<RevalueStock>), 3, PRODUCTION;
     /// Carries the value of stock over from an earlier feature level.
     84 => CarryOverValue(CarryOverValue), 3, ADMIN;
+    /// Cancels a stock movement.
+    85 => CancelMovement(CancelMovement), 5, PRODUCTION;
+    /// Replaces the price of goods that have been received.
+    86 => CorrectPrice(Box<CorrectPrice>), 5, PRODUCTION;
     /// Sets an account's name, type or metadata.
     90 => DescribeAccount(Box<DescribeAccount>), 3, ADMIN;
     /// Applies several legs atomically, either immediately or as a hold.

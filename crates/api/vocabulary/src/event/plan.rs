@@ -50,6 +50,7 @@ record! {
     /// plant's firmed plans, which *consumes* that demand. The receiving account's customer orders are consumed first,
     /// then plans that are not customer orders. Within each of these two groups, lines are consumed by due date, then
     /// by the age of the plan (oldest first), then by line number.
+    #[derive(Default)]
     pub struct DemandDelivered {
         /// The lines, in the order in which they were consumed. At most [`DemandDelivered::LINES_MAX`].
         pub lines: Vec<DeliveredLine>,
@@ -60,6 +61,11 @@ record! {
         /// For a reversal: the delivery that it changed, in the movement's first event. `lines` is empty if no line of
         /// an open plan changed.
         2 => pub undone: Option<UndoneDelivery>,
+        /// Whether these lines are final, so that an undo reads them from here. Those of a delivery below feature level 5 can
+        /// be reallocated.
+        3 => pub is_final: bool,
+        /// For an undo: whether other units of the original may have other lines.
+        4 => pub is_part: bool,
     }
 }
 
@@ -152,6 +158,13 @@ record! {
         pub purchase: Purchase,
         /// The quantity received.
         pub quantity: Quantity,
+    }
+    optional {
+        /// If the goods were already in stock, from feature level 5: the events that brought them. Zero stands for receipts
+        /// whose costs have been merged.
+        1 => pub receipts: Option<Vec<Sequence>>,
+        /// Whether this receipt ended the purchase. `false` below feature level 5.
+        2 => pub has_ended: bool,
     }
 }
 

@@ -1,9 +1,10 @@
 //! Production and inventory events.
 
+use super::CancelledMovement;
 use crate::codec::record;
-use crate::command::ByProduct;
+use crate::command::{ByProduct, OrderLine};
 use crate::production::records::{OrderYield, Requirement, WorkOrder};
-use crate::types::{AccountId, AssetId, Code, Quantity, StockMoveKind, WorkOrderChange, WorkOrderId};
+use crate::types::{AccountId, AssetId, Code, Quantity, Sequence, StockMoveKind, WorkOrderChange, WorkOrderId};
 
 record! {
     /// Goods were received, issued, adjusted, counted, scrapped or moved. The postings give the resulting balances.
@@ -27,6 +28,28 @@ record! {
         /// The reason code, for an adjustment, a count, scrap or a return to a supplier.
         pub reason: Option<Code>,
     }
+    optional {
+        /// The demand line that an issue named.
+        1 => pub order_line: Option<OrderLine>,
+        /// For a cancellation: the movement that it takes back.
+        2 => pub cancels: Option<CancelledMovement>,
+    }
+}
+
+impl StockMoved {
+    /// Returns a movement that has no lot, reason or other detail.
+    #[must_use]
+    #[inline]
+    pub const fn new(
+        kind: StockMoveKind,
+        location: AccountId,
+        [from, to]: [AccountId; 2],
+        asset: AssetId,
+        quantity: Quantity,
+    ) -> Self {
+        let (counted, lot, reason, order_line, cancels) = (None, None, None, None, None);
+        Self { kind, location, from, to, asset, quantity, counted, lot, reason, order_line, cancels }
+    }
 }
 
 record! {
@@ -35,6 +58,11 @@ record! {
     pub struct LotsMoved {
         /// The movements, in order.
         pub moves: Vec<LotMove>,
+    }
+    optional {
+        /// After a stock movement from feature level 5: the [age](crate::production::records::Lot::since) of each entry of
+        /// `moves`. Only the ledger reads them, when it cancels the movement.
+        1 => pub ages: Vec<Sequence>,
     }
 }
 

@@ -1,6 +1,6 @@
 //! Events for the value of stock and work in progress.
 
-use super::{EventBody, RecordView};
+use super::{EventBody, Layer, RecordView};
 use crate::codec::record;
 use crate::types::{AccountId, Amount, AssetId, PlantId, Sequence, StockCause, StockMoveKind, ValueStage, WorkOrderId};
 
@@ -18,6 +18,9 @@ record! {
         /// If the record books a late price: its shares of the earlier transfers and trades. Only the ledger reads them,
         /// when it undoes one of those.
         2 => pub repriced: Vec<RepricedItem>,
+        /// If the record's stock movement returns goods, from feature level 5: the cost layers that it took. Only the ledger
+        /// reads them, when it cancels the movement.
+        3 => pub taken: Vec<Layer>,
     }
 }
 
@@ -105,6 +108,12 @@ impl<'a> RecordView<'a> {
         self.bodies().flat_map(EventBody::value_changes)
     }
 
+    /// Returns the cost layers that the record's return took.
+    #[inline]
+    pub fn taken_layers(self) -> impl Iterator<Item = &'a Layer> {
+        self.bodies().flat_map(|body| if let EventBody::StockValued(it) = body { &it.taken[..] } else { &[] })
+    }
+
     /// Returns the items that the record repriced.
     #[inline]
     pub fn repriced_items(self) -> impl Iterator<Item = &'a RepricedItem> {
@@ -144,7 +153,7 @@ impl StockCause {
     #[must_use]
     pub fn of(event: &EventBody, amount: Amount, is_location: impl Fn(AccountId) -> bool) -> Self {
         match event {
-            EventBody::StockMoved(moved) => match moved.kind {
+            EventBody::StockMoved(moved) => match moved.cancels.map_or(moved.kind, |original| original.kind) {
                 // A transfer between plants is received like a purchase.
                 StockMoveKind::Receipt | StockMoveKind::Return if is_location(moved.from) && is_location(moved.to) => {
                     Self::Moved
@@ -154,7 +163,7 @@ impl StockCause {
                 StockMoveKind::Adjustment => Self::Adjusted,
                 StockMoveKind::Count => Self::Counted,
                 StockMoveKind::Scrap => Self::Scrapped,
-                StockMoveKind::Move => Self::Moved,
+                StockMoveKind::Move | StockMoveKind::Cancellation => Self::Moved,
                 StockMoveKind::Disassembly => Self::Disassembled,
             },
             EventBody::WorkOrderCompleted(_) | EventBody::OperationReported(_) if amount > Amount(0) => Self::Made,

@@ -83,9 +83,10 @@ numbered! {
 }
 
 /// A lot-sizing rule: how much to order to cover a requirement.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum LotRule {
     /// Exactly the required quantity.
+    #[default]
     LotForLot,
     /// A whole number of lots of this size.
     Fixed(Quantity),
@@ -159,6 +160,8 @@ numbered! {
         Return = 7,
         /// A product was issued for disassembly, or a part was recovered from it.
         Disassembly = 8,
+        /// An earlier movement was cancelled.
+        Cancellation = 9,
     }
 }
 

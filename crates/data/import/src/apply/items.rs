@@ -29,7 +29,7 @@ pub struct Item<'a> {
 impl Item<'_> {
     /// Returns the error for an item that cannot be imported. `reason` follows the item's name.
     pub fn invalid(&self, reason: &str) -> ImportError {
-        ImportError::Invalid(format!("{} {reason}; nothing was changed", self.part.name))
+        ImportError::Item { name: self.part.name.clone(), reason: reason.to_owned() }
     }
 
     /// Converts a quantity to the asset's smallest unit.
@@ -65,7 +65,9 @@ impl Item<'_> {
         let is_as_before =
             |before: &api::Item| definition(before) == defined && before.fine_cost == fine_cost.unwrap_or(0);
         if described != nothing || !self.before.is_some_and(is_as_before) {
-            bodies.push(Body::DefineItem(defined));
+            // The definition is complete, so a zero is not an omission.
+            let clear = options.reading.has_level_5().then(|| api::ClearedSettings { all: true, ..Default::default() });
+            bodies.push(Body::DefineItem(api::DefineItem { clear, ..defined }));
             // Defining an item clears its fine cost, so set the fine cost again.
             let described = api::DescribeItem { fine_cost, ..described };
             bodies.extend((described != nothing).then(|| Body::DescribeItem(Box::new(described))));
@@ -248,5 +250,6 @@ fn definition(item: &api::Item) -> api::DefineItem {
         currency_asset_id: item.currency_asset_id,
         lot_tracked: item.lot_tracked,
         phantom: item.phantom,
+        clear: None,
     }
 }

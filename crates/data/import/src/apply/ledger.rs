@@ -63,7 +63,8 @@ pub async fn plan(
     // Hash the files once, not once per part.
     let ids = DerivedIds::after(&[b"count", counts_key]);
     let default_stock = options.reading.meaning(DEFAULT_LOCATION);
-    let counter = Counter { client, known: &known, site: &site, ids, unlisted: options.unlisted_lots, default_stock };
+    let (unlisted, reading) = (options.unlisted_lots, &options.reading);
+    let counter = Counter { client, known: &known, site: &site, ids, unlisted, default_stock, reading };
     let ((changes, boms), stock) = both(both(changes, boms), counter.plan(&items, notes).await)?;
     let changes: Vec<_> = changes.into_iter().flatten().collect();
     let define = |(about, bom)| Step::new(format!("the bill of materials of {about}"), Body::DefineBom(bom));

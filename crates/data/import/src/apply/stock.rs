@@ -1,8 +1,8 @@
 //! Builds the commands that count stock by location and lot.
 //!
 //! A count takes up to three steps. The lot gets its expiry date and quarantine first, so that blocked stock is never
-//! available. If the row has a price, the units that are missing in the ledger are then received at that price. The
-//! count itself comes last, and its idempotency key records that all three are done.
+//! available. Opening stock that has a price is then received at that price. The count itself comes last, and its
+//! idempotency key records that all three are done. A stocktake has no receipt, so its surplus is count variance.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,10 +22,14 @@ use crate::apply::work::{Count, Step};
 use crate::base::ids::DERIVED;
 use crate::base::{ImportError, Question, collect_all, list};
 use crate::interpret::{Holding, prices};
-use crate::map::{UnlistedLots, value_option};
+use crate::map::{ReadSettings, UnlistedLots, value_option};
 
 /// The name in `--value` for the stock at the default location, if the files name only other locations.
 pub const DEFAULT_LOCATION: &str = "(default-location)";
+/// The name in `--value` for whether the files hold opening stock or a stocktake.
+const PURPOSE: &str = "(stock)";
+/// The lot of lot-tracked stock whose row gives no lot number, expiry date or quarantine.
+const NO_LOT: &str = "NO-LOT";
 /// The reason code of counts and quarantines.
 const REASON: &str = "IMPORT";
 /// The number of lots that the ledger keeps apart in one location's balance, below feature level 4.
@@ -40,13 +44,15 @@ struct Total {
     prices: Vec<(u64, api::ExactPrice)>,
 }
 
+/// The totals by location and lot number.
+type Totals = BTreeMap<u64, BTreeMap<String, Total>>;
+
 /// The stock of one item in the files.
 #[derive(Debug, Default)]
 struct Listed<'a> {
     is_by_lot: bool,
     is_valued: bool,
-    /// The totals by location and lot number.
-    totals: BTreeMap<u64, BTreeMap<String, Total>>,
+    totals: Totals,
     /// By lot number: the lot as the files write it, and its terms.
     lots: BTreeMap<String, (&'a str, api::LotTerms)>,
 }
@@ -61,9 +67,10 @@ pub struct Counter<'a> {
     pub unlisted: Option<UnlistedLots>,
     /// The meaning that the user gave to [`DEFAULT_LOCATION`].
     pub default_stock: Option<&'a str>,
+    pub reading: &'a ReadSettings,
 }
 
-/// A plant's stock by item and location.
+/// A plant's stock by item and location. It has an entry for every location that ever held the item.
 type Levels = BTreeMap<(u32, u64), api::LocationStock>;
 
 pub async fn load_levels(client: &Client, plant_id: u32) -> Result<Levels, ImportError> {
@@ -75,6 +82,9 @@ impl Counter<'_> {
     /// Returns the counts of all items.
     pub async fn plan(&self, items: &[Item<'_>], notes: &mut Vec<String>) -> Result<Vec<Count>, ImportError> {
         let items: Vec<&Item<'_>> = items.iter().filter(|item| !item.part.stock.is_empty()).collect();
+        if self.reading.meaning(PURPOSE).is_some_and(|it| !["opening", "count"].contains(&it)) {
+            return Err(ImportError::option("--value", format!("{PURPOSE} must be opening or count")));
+        }
         let mut levels = Levels::new();
         if !items.is_empty() && !self.site.is_new() {
             levels = load_levels(self.client, self.site.plant.plant_id).await?;
@@ -148,6 +158,9 @@ impl Counter<'_> {
             self.site.is_by_location() && held.any(|((_, id), level)| level.on_hand != 0 && !listed.contains(id))
         };
         note("these items keep their stock in locations where the files do not list them", &is_elsewhere);
+        let remark = "these items were stocked before, so any surplus is count variance at their average cost, unless \
+                      you specify --value '(stock)=opening'";
+        note(remark, &|item| item.part.has_valued_stock() && self.is_stocktake(item, levels));
         let has_prices = items.iter().any(|item| item.part.has_valued_stock());
         if has_prices && self.known.supports_updates && !self.may_price() {
             notes.push(format!(
@@ -173,8 +186,7 @@ impl Counter<'_> {
         let mut held: BTreeMap<u64, BTreeMap<String, api::Lot>> = BTreeMap::new();
         for location_id in stocked.keys().copied().collect::<Vec<u64>>() {
             if !lots.is_empty() {
-                let of = Some(api::list_lots_request::Of::AccountId(location_id));
-                let all = self.client.list(api::ListLotsRequest { asset_id, of, ..Default::default() }).await?;
+                let all = self.lots_at(asset_id, location_id).await?;
                 held.insert(location_id, all.into_iter().map(|lot| (lot.lot.clone(), lot)).collect());
             }
         }
@@ -188,13 +200,14 @@ impl Counter<'_> {
             let zeros = held_lots.chain(lots.is_empty().then(String::new)).map(|lot| (lot, Total::default()));
             totals.insert(self.site.default_id, zeros.collect());
         }
+        let is_opening = !self.is_stocktake(item, levels) || self.has_receipts(item, &totals).await?;
         for (location_id, totals) in totals {
             let level = levels.get(&(asset_id, location_id)).copied().unwrap_or_default();
             let mut held = held.remove(&location_id).unwrap_or_default();
             let mut has_pending_count = false;
             for (lot, total) in totals {
                 let stored = held.remove(&lot);
-                let (mut count, step) = self.count(item, location_id, &lot, total.counted);
+                let (mut count, mut step) = self.count(item, location_id, &lot, total.counted);
                 let priced = total.prices.iter().map(|(quantity, _)| quantity).sum();
                 let value =
                     prices::average(&total.prices).map(|price| counterfoil_client::prices::total(price, priced));
@@ -220,7 +233,16 @@ impl Counter<'_> {
                 if let Some((_, terms)) = lots.get_mut(&lot) {
                     checks.push(self.set_terms(item, std::mem::take(terms), stored.as_ref(), &mut count).await);
                 }
-                self.receive(item, &lot, &total, on_hand, &mut count);
+                if self.requires_lot(item, &lot) {
+                    let zeros = self.assign_lot(item, &mut step, on_hand).await;
+                    checks.push(zeros.map(|zeros| counts.extend(zeros)));
+                }
+                let surplus = u64::try_from(i128::from(total.counted) - on_hand).unwrap_or(0);
+                if is_opening && let Some((receipt, value)) = self.receipt(item, location_id, &lot, &total, surplus) {
+                    let value = amounts::format(value, item.currency.scale);
+                    count.steps.push(receipt);
+                    count.summary += &format!(", adds {value} {}", item.currency.code);
+                }
                 counts.push(count.finish(item, step, total.counted, on_hand));
             }
             if has_pending_count {
@@ -228,6 +250,69 @@ impl Counter<'_> {
             }
         }
         collect_all(checks).map(|_| counts)
+    }
+
+    async fn lots_at(&self, asset_id: u32, location_id: u64) -> Result<Vec<api::Lot>, ImportError> {
+        let of = Some(api::list_lots_request::Of::AccountId(location_id));
+        Ok(self.client.list(api::ListLotsRequest { asset_id, of, ..Default::default() }).await?)
+    }
+
+    /// Returns whether an item's rows are a stocktake, because the plant has held the item. Below API level 5, only the
+    /// listed locations matter, so that each location can have its own file of opening stock.
+    fn is_stocktake(&self, item: &Item<'_>, levels: &Levels) -> bool {
+        let is_listed = |id: u64| item.part.stock.iter().any(|it| self.site.location_of(&it.location) == id);
+        let mut held = levels.range((item.asset.asset_id, 0)..=(item.asset.asset_id, u64::MAX));
+        let was_held = held.any(|((_, id), _)| self.reading.has_level_5() || is_listed(*id));
+        self.reading.meaning(PURPOSE).map_or(was_held, |purpose| purpose == "count")
+    }
+
+    /// Returns whether an interrupted import of the same files received some of an item's rows as opening stock.
+    async fn has_receipts(&self, item: &Item<'_>, totals: &Totals) -> Result<bool, ImportError> {
+        for (location_id, lots) in totals {
+            for (lot, total) in lots {
+                if let Some((receipt, _)) = self.receipt(item, *location_id, lot, total, total.counted)
+                    && was_applied(self.client, api::CommandScope::Production, receipt.id).await?
+                {
+                    return Ok(true);
+                }
+            }
+        }
+        Ok(false)
+    }
+
+    /// Returns whether the ledger would reject a count of this lot, because it is a total of a lot-tracked item.
+    fn requires_lot(&self, item: &Item<'_>, lot: &str) -> bool {
+        lot.is_empty() && item.is_lot_tracked && self.reading.has_level_5()
+    }
+
+    /// Turns the count of a location's total into a count of one lot, with the same idempotency key. Returns the counts
+    /// of the other lots that change. Fails if the total does not determine the quantity of each lot.
+    async fn assign_lot(&self, item: &Item<'_>, step: &mut Step, on_hand: i128) -> Result<Vec<Count>, ImportError> {
+        let Body::CountStock(count) = &mut step.body else { return Ok(Vec::new()) };
+        let held = if on_hand > 0 { self.lots_at(count.asset_id, count.location_id).await? } else { Vec::new() };
+        let shortage = on_hand - i128::from(count.counted);
+        let (lot, counted) = match &held[..] {
+            [] if on_hand == 0 => (NO_LOT, count.counted),
+            [only] if only.lot == NO_LOT || shortage > 0 => (only.lot.as_str(), count.counted),
+            [first, ..] if shortage == 0 => (first.lot.as_str(), first.quantity),
+            [first, ..] if count.counted == 0 => (first.lot.as_str(), 0),
+            _ => {
+                return Err(item.invalid(&format!(
+                    "is lot-tracked, but the files do not show which lots differ at location {}. Add a lot column, \
+                     as in the output of `inventory lots --plant`",
+                    self.site.locations.label(count.location_id)
+                )));
+            }
+        };
+        let emptied = held.iter().skip(1).filter(|_| count.counted == 0);
+        let zeros: Vec<Count> = emptied.map(|lot| self.zero(item, count.location_id, lot)).collect();
+        (count.lot, count.counted) = (lot.to_owned(), counted);
+        Ok(zeros)
+    }
+
+    fn zero(&self, item: &Item<'_>, location_id: u64, lot: &api::Lot) -> Count {
+        let (count, step) = self.count(item, location_id, &lot.lot, 0);
+        count.finish(item, step, 0, lot.quantity.into())
     }
 
     /// Fails if an earlier import of the same files, with other options, counted the item at a location that this
@@ -239,7 +324,7 @@ impl Counter<'_> {
     async fn check_counted_elsewhere(
         &self,
         item: &Item<'_>,
-        totals: &BTreeMap<u64, BTreeMap<String, Total>>,
+        totals: &Totals,
         stocked: &BTreeMap<u64, u64>,
     ) -> Result<(), ImportError> {
         // A file that names no locations may be imported several times, each with a different `--location`.
@@ -293,7 +378,9 @@ impl Counter<'_> {
     /// Returns a count without steps, and the step that books it.
     fn count(&self, item: &Item<'_>, location_id: u64, lot: &str, counted: u64) -> (Count, Step) {
         let asset_id = item.asset.asset_id;
-        let count = api::CountStock { location_id, asset_id, counted, lot: lot.to_owned(), reason: REASON.to_owned() };
+        // The key is a hash of the encoded command, so further fields must stay unset here.
+        let mut count = api::CountStock { location_id, asset_id, counted, ..Default::default() };
+        (count.lot, count.reason) = (lot.to_owned(), REASON.to_owned());
         let id = self.ids.id(&[&count.encode_to_vec()]);
         let mut summary = String::new();
         if self.site.is_by_location() {
@@ -357,25 +444,17 @@ impl Counter<'_> {
         Ok(())
     }
 
-    /// Adds the receipt that gives the missing units their price. Units that are already on hand keep their value.
-    fn receive(&self, item: &Item<'_>, lot: &str, total: &Total, on_hand: i128, count: &mut Count) {
-        let missing = u64::try_from(i128::from(total.counted) - on_hand).ok().filter(|missing| *missing > 0);
-        let (Some(quantity), Some(price), true) = (missing, prices::average(&total.prices), self.may_price()) else {
-            return;
-        };
-        let receipt = api::ReceiveStock {
-            location_id: count.location_id,
-            asset_id: count.asset_id,
-            quantity,
-            from_account_id: self.site.plant.adjustment_account_id,
-            lot: lot.to_owned(),
-        };
+    /// Returns the step that receives units at a location, and their value, if there are units and a usable price.
+    fn receipt(&self, item: &Item<'_>, at: u64, lot: &str, total: &Total, quantity: u64) -> Option<(Step, i128)> {
+        let price = prices::average(&total.prices).filter(|_| quantity > 0 && self.may_price())?;
+        let lot = if self.requires_lot(item, lot) { NO_LOT } else { lot }.to_owned();
+        let (asset_id, from_account_id) = (item.asset.asset_id, self.site.plant.adjustment_account_id);
+        let receipt = api::ReceiveStock { location_id: at, asset_id, quantity, from_account_id, lot };
         let terms = Some(api::ReceiptTerms { price: Some(price), ..Default::default() });
         let receive = api::ReceiveGoods { receipt: Some(api::receive_goods::Receipt::Stock(receipt)), terms };
         let id = self.ids.id(&[b"receipt", &receive.encode_to_vec()]);
-        count.steps.push(Step { about: item.part.name.clone(), id, body: Body::ReceiveGoods(Box::new(receive)) });
-        let value = amounts::format(counterfoil_client::prices::total(price, quantity), item.currency.scale);
-        count.summary += &format!(", adds {value} {}", item.currency.code);
+        let step = Step { about: item.part.name.clone(), id, body: Body::ReceiveGoods(Box::new(receive)) };
+        Some((step, counterfoil_client::prices::total(price, quantity)))
     }
 
     /// Handles the lots in a location that the files do not list.
@@ -387,13 +466,9 @@ impl Counter<'_> {
     ) -> Result<Vec<Count>, ImportError> {
         // An export of `counterfoil ctl` may list only some of the lots, so keep the others by default.
         let implied = (held.is_empty() || is_export(item)).then_some(UnlistedLots::Keep);
-        let zero = |lot: &api::Lot| {
-            let (count, step) = self.count(item, location_id, &lot.lot, 0);
-            count.finish(item, step, 0, lot.quantity.into())
-        };
         match self.unlisted.or(implied) {
             Some(UnlistedLots::Keep) => Ok(Vec::new()),
-            Some(UnlistedLots::Zero) => Ok(held.values().map(zero).collect()),
+            Some(UnlistedLots::Zero) => Ok(held.values().map(|lot| self.zero(item, location_id, lot)).collect()),
             None => {
                 let reason = format!(
                     "location {} also holds lots of {} that the files do not list: {}. Use \"keep\" to leave them in \
@@ -454,7 +529,7 @@ impl<'a> Listed<'a> {
     /// number gets one that is derived from its terms, so that stock with different terms stays separate.
     fn lot_of(&mut self, holding: &'a Holding) -> Result<String, String> {
         let lot = match (holding.lot.as_str(), holding.expiry, holding.is_quarantined) {
-            ("", None, false) => "NO-LOT".to_owned(),
+            ("", None, false) => NO_LOT.to_owned(),
             ("", None, true) => "HOLD".to_owned(),
             ("", Some(day), false) => format!("EXP-{}", dates::format(day)),
             ("", Some(day), true) => format!("HOLD-{}", dates::format(day)),

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use counterfoil_client::ClientError;
 use counterfoil_client::api::Rejection;
 
-use crate::base::question::{Question, message};
+use crate::base::question::{Question, message, shortened};
 
 /// The reason why an import failed.
 #[derive(Debug, thiserror::Error)]
@@ -43,6 +43,14 @@ pub enum ImportError {
     /// The files conflict with the ledger or exceed its limits. Nothing was sent.
     #[error("{0}")]
     Invalid(String),
+    /// The data of one item conflicts with the ledger or exceeds its limits. Nothing was sent.
+    #[error("{name} {reason}; nothing was changed")]
+    Item {
+        /// The item's name.
+        name: String,
+        /// The cause, which continues the name and can end in `(line N)`.
+        reason: String,
+    },
     /// The ledger rejected a command, or would reject it.
     #[error("{message}")]
     Rejected {
@@ -71,7 +79,30 @@ impl ImportError {
         match self {
             Self::Questions(questions) => questions.clone(),
             Self::File { path, source } => vec![source.clone().at(path.display())],
+            Self::Item { name, reason } => {
+                let end = reason.rfind(" (line ").filter(|_| reason.ends_with(')')).unwrap_or(reason.len());
+                let (problem, line) = reason.split_at(end);
+                vec![Question::new(self.to_string()).case_of(problem, format!("{name}{line}"))]
+            }
             other => vec![Question::new(other.to_string())],
+        }
+    }
+
+    /// Returns the error for a person to read: at most three answers to each question, and a count in place of repeated
+    /// messages.
+    #[must_use]
+    pub fn shortened(self) -> Self {
+        match self {
+            Self::Questions(questions) => Self::Questions(shortened(&questions)),
+            Self::File { path, source } => Self::in_file(path, shortened(&[*source]).remove(0)),
+            Self::InvalidOption { option, reason } => {
+                // Each further error about the same option is a line that starts with its name.
+                let prefix = format!("{option}: ");
+                let (repeats, lines): (Vec<&str>, Vec<&str>) = reason.lines().partition(|it| it.starts_with(&prefix));
+                let more = format!("\n({} more with --output json)", repeats.len());
+                Self::option(option, if repeats.is_empty() { reason.clone() } else { lines.join("\n") + &more })
+            }
+            other => other,
         }
     }
 }

@@ -13,5 +13,7 @@ pub use limits::{
     BOOKS_BYTES_MAX, CELLS_MAX, COLUMNS_MAX, FILE_BYTES_MAX, ROWS_MAX, WorkbookLimits, too_large, too_many_cells,
 };
 pub use question::{Answer, Question};
-pub use report::{ColumnReport, ControlTotal, LineRemarks, Report, TableReport, argument, lines, list, listed, ranges};
+pub use report::{
+    ColumnReport, ControlTotal, LineRemarks, Report, TableReport, argument, counted, lines, list, listed, ranges,
+};
 pub use round::Round;

@@ -5,10 +5,12 @@ use std::fmt;
 
 use counterfoil_proto::api_level::{ApiLevel, Change};
 
-use crate::base::report::argument;
+use crate::base::report::{argument, list};
 
 /// A message with more questions about columns than this joins those that have the same answers.
 const SINGLE_COLUMNS_MAX: usize = 5;
+/// The maximum number of answers to a shortened question.
+const ANSWERS_MAX: usize = 3;
 const IGNORE_COLUMNS: &str = "ignore-columns";
 
 /// Something that the files do not settle.
@@ -28,6 +30,10 @@ pub struct Question {
     is_about_extra: bool,
     /// The heading and the sample values, if the question is about a column that is not read.
     column: Option<Box<(String, String)>>,
+    /// The problem, which other questions can share, and the item or value that has it here.
+    case: Option<Box<(String, String)>>,
+    /// The number of answers that [`shortened`] removed.
+    omitted: u32,
 }
 
 /// An option that answers a question.
@@ -50,6 +56,8 @@ impl Question {
             is_follow_up: false,
             is_about_extra: false,
             column: None,
+            case: None,
+            omitted: 0,
         }
     }
 
@@ -83,8 +91,34 @@ impl Question {
         Self { is_follow_up: true, ..self }
     }
 
+    /// Marks the question as one case of a problem. A shortened message has one question for all cases.
+    pub(crate) fn case_of(self, problem: &str, subject: String) -> Self {
+        Self { case: Some(Box::new((problem.to_owned(), subject))), ..self }
+    }
+
+    /// Keeps the likeliest answers, in their order: the first, the assumed one, and a final one that leaves out the
+    /// column or the rows. The answers that start further passes come next.
+    fn keep_likeliest_answers(&mut self) {
+        let is_assumed = |answer: &Answer| self.assumption.as_ref() == Some(&answer.option);
+        let mut indexes: Vec<usize> = (0..self.answers.len()).collect();
+        indexes.sort_by_key(|&index| {
+            let answer = &self.answers[index];
+            let leaves_out = answer.option.starts_with("--ignore-columns") || answer.option.starts_with("--skip-rows");
+            let is_essential = index == 0 || is_assumed(answer) || leaves_out && index + 1 == self.answers.len();
+            let is_tried = self.alternatives.contains(&answer.option) || index == 1 && is_assumed(&self.answers[0]);
+            (!is_essential, !is_tried)
+        });
+        indexes.truncate(ANSWERS_MAX);
+        indexes.sort_unstable();
+        self.omitted += (self.answers.len() - indexes.len()) as u32;
+        self.answers = indexes.into_iter().map(|index| self.answers[index].clone()).collect();
+    }
+
     /// Prefixes the text with a file, a line or a cell.
-    pub(crate) fn at(self, location: impl fmt::Display) -> Self {
+    pub(crate) fn at(mut self, location: impl fmt::Display) -> Self {
+        if let Some((problem, _)) = self.case.as_deref_mut() {
+            *problem = format!("{location}: {problem}");
+        }
         Self { text: format!("{location}: {}", self.text), ..self }
     }
 
@@ -128,7 +162,11 @@ impl fmt::Display for Question {
             f.write_str("unless an answer above settles it: ")?;
         }
         f.write_str(&self.text)?;
-        self.answers.iter().try_for_each(|answer| write!(f, "\n    {}  {}", answer.option, answer.condition))
+        self.answers.iter().try_for_each(|answer| write!(f, "\n    {}  {}", answer.option, answer.condition))?;
+        if self.omitted > 0 {
+            write!(f, "\n    ({} more with --output json)", self.omitted)?;
+        }
+        Ok(())
     }
 }
 
@@ -207,6 +245,33 @@ fn grouped(questions: &[Question]) -> Vec<Question> {
         Some(if group.len() == 1 { question.clone() } else { ColumnQuestion::join(&group) })
     });
     joined.collect()
+}
+
+/// Returns one question for all cases of a problem, and only the likeliest answers to each question.
+pub fn shortened(questions: &[Question]) -> Vec<Question> {
+    let mut groups: Vec<(Question, Vec<String>)> = Vec::new();
+    let mut indexes = HashMap::new();
+    for mut question in grouped(questions) {
+        if let Some(case) = question.case.take() {
+            let (problem, subject) = *case;
+            let index = *indexes.entry((problem, question.is_follow_up)).or_insert(groups.len());
+            if let Some((_, others)) = groups.get_mut(index) {
+                others.push(subject);
+                continue;
+            }
+        }
+        // The columns are already grouped.
+        question.column = None;
+        question.keep_likeliest_answers();
+        groups.push((question, Vec::new()));
+    }
+    let with_count = |(mut question, others): (Question, Vec<String>)| {
+        if !others.is_empty() {
+            question.text += &format!(". The same applies to {} more: {}", others.len(), list(&others));
+        }
+        question
+    };
+    groups.into_iter().map(with_count).collect()
 }
 
 /// Formats all questions as one message.

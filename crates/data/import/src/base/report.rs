@@ -1,6 +1,6 @@
 //! The report of how an import understood its files.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashMap};
 use std::fmt::{self, Display};
 use std::path::Path;
 
@@ -142,6 +142,31 @@ pub fn listed<T: Display>(items: impl IntoIterator<Item = T>, separator: &str) -
         0 => first.join(separator),
         rest => format!("{}{separator}and {rest} more", first.join(separator)),
     }
+}
+
+/// Lists messages that start with `line N`. A message that only repeats another for a further line is counted.
+pub fn counted<'a>(messages: impl IntoIterator<Item = &'a String>) -> String {
+    let mut groups: Vec<(&String, Vec<usize>)> = Vec::new();
+    let mut indexes: HashMap<&str, usize> = HashMap::new();
+    for message in messages {
+        let numbered = message.strip_prefix("line ").unwrap_or_default();
+        let (digits, rest) = numbered.split_at(numbered.bytes().take_while(u8::is_ascii_digit).count());
+        let line = digits.parse::<usize>().ok();
+        let index = *indexes.entry(if line.is_some() { rest } else { message.as_str() }).or_insert(groups.len());
+        if index == groups.len() {
+            groups.push((message, Vec::new()));
+        } else {
+            groups[index].1.extend(line);
+        }
+    }
+    let with_count = |(message, mut others): (&String, Vec<usize>)| {
+        if others.is_empty() {
+            return message.clone();
+        }
+        others.sort_unstable();
+        format!("{message} ({} times, also {})", others.len() + 1, listed(lines(&others).split(','), ","))
+    };
+    listed(groups.into_iter().map(with_count), "; ")
 }
 
 /// Like [`listed`], with commas.

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::base::report::LISTED_MAX;
-use crate::base::{Answer, Question, argument, listed, ranges};
+use crate::base::{Answer, Question, argument, counted, ranges};
 use crate::interpret::cells::{EXPIRY, Invalid, Reader};
 use crate::interpret::naming::other_name;
 use crate::map::pairs;
@@ -151,7 +151,7 @@ pub fn row_questions(problems: &[(usize, Question)], scope: &str) -> Vec<Questio
     for (answers, problems) in groups {
         let lines = argument(&format!("{scope}{}", ranges(&Vec::from_iter(problems.iter().map(|it| it.0)))));
         let skip = format!("--skip-rows {lines}");
-        let mut question = Question::new(listed(problems.iter().map(|it| &it.1.text), "; "));
+        let mut question = Question::new(counted(problems.iter().map(|it| &it.1.text)));
         for Answer { option, condition } in answers {
             if option == REPLACE_VALUE {
                 question.text += &format!(". {option} replaces the text of such a cell, and --value TEXT= empties it");

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use counterfoil_proto::api_level::ApiLevel;
+use counterfoil_proto::api_level::{ApiLevel, Change};
 use encoding_rs::Encoding;
 
 use crate::base::{ImportError, list};
@@ -88,6 +88,11 @@ impl ReadSettings {
         let meaning = self.values.get(&text.to_lowercase())?;
         meaning.is_used.store(true, Ordering::Relaxed);
         Some(&meaning.text)
+    }
+
+    /// Returns whether the caller expects the checks and defaults that API level 5 introduced.
+    pub(crate) fn has_level_5(&self) -> bool {
+        self.api_level.has(Change::DocumentsNamed)
     }
 
     /// Returns a note about the `--value` options that have matched nothing. A mapping file can have such options.

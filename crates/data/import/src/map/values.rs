@@ -164,7 +164,8 @@ fn unknown<'a>(
         .filter(move |(_, text)| !text.is_empty() && seen.insert(text.to_lowercase()) && !is_known(text))
         .take(VALUES_MAX)
         .map(move |(line, text)| {
-            (text, Question::new(format!("line {line}, {heading}: the value {text:?} is unknown")))
+            let question = Question::new(format!("line {line}, {heading}: the value {text:?} is unknown"));
+            (text, question.case_of(heading, format!("{text:?}")))
         })
 }
 

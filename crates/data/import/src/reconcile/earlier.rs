@@ -5,6 +5,7 @@ use std::collections::{HashMap, HashSet};
 use counterfoil_client::{Client, api, dates};
 use counterfoil_vocabulary::types::CommandId;
 
+use crate::base::report::LISTED_MAX;
 use crate::base::{ImportError, Question, collect_all, list, listed, unless_open};
 use crate::interpret::books::keys::{Identity, LABEL_KEY, VOUCHER_KEY, next_attempt};
 use crate::interpret::books::{Assets, Chart, Transaction, digest, lines_of, unit};
@@ -14,6 +15,9 @@ use crate::map::pairs;
 use crate::notation::{DateOrder, readings};
 use crate::reconcile::journal::Opening;
 use crate::reconcile::scope::Scope;
+
+/// The name in `--value` for all imported transactions that a file no longer has.
+const REMOVED: &str = "(removed)";
 
 /// The entries that a file lists as drafts or as voided.
 #[derive(Debug, Default)]
@@ -45,6 +49,20 @@ impl UnpostedEntries {
 /// The net debits that partial reversals removed from imported transactions, by account name and asset.
 pub type Reversals = HashMap<(String, u32), i128>;
 
+/// An imported transaction that is still in effect, and that the file does not have.
+#[derive(Debug)]
+struct Absence {
+    key: String,
+    date: String,
+    /// The key and, without an id, the date and the memo.
+    description: String,
+    has_id: bool,
+    /// Whether the file has an identical transaction without an id.
+    is_duplicate: bool,
+    /// Whether it seems to belong to another tenant.
+    is_foreign: bool,
+}
+
 /// The result of the comparison.
 #[derive(Debug, Default)]
 struct Comparison {
@@ -56,8 +74,8 @@ struct Comparison {
     missing: Vec<String>,
     /// The digests of the ledger's transactions whose ids the file does not have.
     others: HashSet<CommandId>,
-    /// The dates and keys of those transactions, unless they are reversed.
-    absent: Vec<(String, String)>,
+    /// The ledger's transactions that the file does not have, unless `--value` keeps them.
+    absent: Vec<Absence>,
     /// The keys of the transactions that the file has voided, unless they are reversed.
     voided: Vec<String>,
     reversals: Reversals,
@@ -66,7 +84,7 @@ struct Comparison {
 }
 
 /// Returns the transactions that have legs and that the ledger does not have yet. Fails if a transaction may be a changed
-/// version of one that the ledger has.
+/// version of one that the ledger has, or if an imported transaction was removed from the file.
 pub async fn remove_imported(
     client: &Client,
     mut transactions: Vec<Transaction>,
@@ -74,6 +92,7 @@ pub async fn remove_imported(
     sheet: &Sheet,
     chart: &Chart,
     options: &BooksOptions,
+    notes: &mut Vec<String>,
 ) -> Result<(Vec<Transaction>, Reversals), ImportError> {
     let label = &options.label;
     let Comparison { is_imported, mut changed, missing, others, absent, voided, reversals, narrower } =
@@ -81,6 +100,7 @@ pub async fn remove_imported(
     // A file that overlaps an earlier import is complete between its first and its last day.
     let span = transactions.first().zip(transactions.last()).filter(|_| is_imported.contains(&true));
     let span = span.map(|(first, last)| (dates::format(first.day), dates::format(last.day)));
+    let all_have_ids = transactions.iter().all(|it| it.identity.id().is_some());
     let advice = "The ledger cannot change a transaction: restore its rows, and add a correcting transaction. If the \
                   file holds only other transactions, give it its own --label. Nothing was changed";
     let path = sheet.path.display();
@@ -131,18 +151,32 @@ pub async fn remove_imported(
         Vec::from_iter(keep_or_skip(sheet, &reversed, "were imported and then reversed, and would be posted again"));
     // A new transaction may replace the last one of its period, which then lies after the file's last day.
     let precision = if new.is_empty() { "YYYY-MM-DD" } else { "YYYY-MM" }.len();
-    let covered = absent.iter().filter(|(date, _)| {
-        span.as_ref().is_some_and(|(first, last)| first <= date && date.get(..precision) <= last.get(..precision))
+    let (removed, mut uncovered): (Vec<&Absence>, Vec<&Absence>) = absent.iter().partition(|it| match &span {
+        Some((first, last)) if all_have_ids && it.has_id => {
+            *first <= it.date && it.date.get(..precision) <= last.get(..precision)
+        }
+        Some(_) if options.reading.has_level_5() && !it.has_id => true,
+        // An export may start or end within a day, or omit other tenants' transactions.
+        Some((first, last)) => !it.is_foreign && (it.is_duplicate || (*first < it.date && it.date < *last)),
+        None => false,
     });
-    let removed: Vec<&str> =
-        covered.map(|(_, key)| key.as_str()).filter(|key| options.reading.meaning(key) != Some("keep")).collect();
-    if !removed.is_empty() {
+    // The ledger does not record which file had a transaction, so a shortened file looks like an export of fewer days.
+    uncovered.retain(|it| !it.is_foreign);
+    if span.is_some() && new.is_empty() && !uncovered.is_empty() {
+        notes.push(format!(
+            "{path}: the ledger keeps imported transactions that this file does not have: {}. If they were removed \
+             from it, reverse them with `transaction reverse`",
+            list(uncovered.iter().map(|it| &it.description))
+        ));
+    }
+    if !removed.is_empty() && options.reading.meaning(REMOVED) != Some("keep") {
         let text = format!(
-            "{path}: these imported transactions are within the file's period, but the file no longer has them: {}. \
-             If they were deleted or voided, reverse them with `transaction reverse` first",
-            list(&removed)
+            "{path}: these transactions were imported, but the file no longer has them: {}. If they were deleted or \
+             voided, reverse them with `transaction reverse` first",
+            list(removed.iter().map(|it| &it.description))
         );
-        let option = pairs::option(removed.iter().map(|key| pairs::pair(key, "keep")));
+        let keys = if removed.len() > LISTED_MAX { vec![REMOVED] } else { removed.iter().map(|it| &*it.key).collect() };
+        let option = pairs::option(keys.into_iter().map(|key| pairs::pair(key, "keep")));
         let question = Question::new(text).answer(option, "if they still count");
         questions.push(narrower.into_iter().fold(question, |question, option| question.answer(option, if_shared)));
     }
@@ -218,11 +252,26 @@ async fn compare(
                 None if unposted.includes(&identity, &earlier.effective_date) => {
                     comparison.voided.push(earlier.key.clone())
                 }
-                None if all_have_ids && identity.id().is_some() => {
-                    comparison.others.insert(digest_of(earlier, has_memos));
-                    comparison.absent.push((earlier.effective_date.clone(), earlier.key.clone()));
+                None => {
+                    let (digest, has_id) = (digest_of(earlier, has_memos), identity.id().is_some());
+                    let is_kept = options.reading.meaning(&earlier.key) == Some("keep");
+                    let content = format!("{} {:?}", earlier.effective_date, earlier.memo);
+                    let description = if has_id { earlier.key.clone() } else { format!("{} ({content})", earlier.key) };
+                    if all_have_ids && has_id {
+                        comparison.others.insert(digest);
+                    } else if !is_kept {
+                        comparison.missing.push(content);
+                    }
+                    let absence = Absence {
+                        key: earlier.key.clone(),
+                        date: earlier.effective_date.clone(),
+                        description,
+                        has_id,
+                        is_duplicate: !has_id && indexes.contains_key(&Identity::of_content(digest, 1)),
+                        is_foreign: !own.includes(earlier),
+                    };
+                    comparison.absent.extend((!is_kept).then_some(absence));
                 }
-                None => comparison.missing.push(format!("{} {:?}", earlier.effective_date, earlier.memo)),
             }
         }
     }

@@ -26,6 +26,7 @@ mod programs;
 mod remedies;
 mod rounds;
 mod scope;
+mod shortening;
 mod stock_and_suppliers;
 mod textbooks;
 mod totals;

@@ -59,7 +59,7 @@ impl<P: AccessHooks> LedgerOf<P> {
         }
     }
 
-    fn is_money_and_no_item(&self, id: AssetId) -> bool {
+    pub(super) fn is_money_and_no_item(&self, id: AssetId) -> bool {
         self.item(id).is_none()
             && self.asset(id).is_some_and(|it| matches!(it.kind, AssetKind::Currency | AssetKind::Security))
     }

@@ -18,6 +18,7 @@ mod denial;
 pub mod gateway;
 mod grandfathered;
 mod hooks;
+mod movements;
 mod permissions;
 mod persist;
 mod prefixes;

@@ -4,11 +4,13 @@ use super::PrincipalEntry;
 use super::hooks::AccessHooks;
 use crate::base::{Context, LedgerOf};
 use crate::command::{
-    Body, BuyPurchase, IssueStock, MoveStock, NewOrder, Receipt, ReceivePurchase, ReceiveStock, Transfer,
+    Body, BuyPurchase, IssueStock, MoveStock, NewOrder, Receipt, ReceivePurchase, ReceiveStock, ReceivedGoods, Transfer,
 };
 use crate::event::Right;
 use crate::rules::Rule;
-use crate::types::{AccountId, CommandId, MarketId, Over, PlanId, PlantId, PrincipalId, PurchaseId, Role, WorkOrderId};
+use crate::types::{
+    AccountId, CommandId, MarketId, Over, PlanId, PlantId, PrincipalId, PurchaseId, Role, Sequence, WorkOrderId,
+};
 
 /// A permission that a command requires.
 #[derive(Debug, Clone, Copy)]
@@ -25,6 +27,8 @@ enum Required {
     Controls,
     /// Permissions that depend on a trade or a trade report. See `capture.rs`.
     Capture,
+    /// Permissions that depend on the stock movement that the command names.
+    Movement(Sequence),
     /// The administrator role, unless the command is for a session of the caller. See `tokens.rs`.
     TokenOwner,
     /// The trader role over each market in which a mass quote sets a bid or an ask.
@@ -61,6 +65,7 @@ impl<P: AccessHooks> LedgerOf<P> {
             // The command's first permission has denied an anonymous caller.
             Required::Controls => self.missing_for_controls(caller?, body, cx),
             Required::Capture => self.missing_for_capture(caller, body, cx),
+            Required::Movement(event) => self.missing_for_movement(caller, event, body, cx),
             Required::TokenOwner => {
                 let right = Right { role: Role::Administrator, over: Over::Everything };
                 let is_allowed =
@@ -201,6 +206,11 @@ impl<P: AccessHooks> LedgerOf<P> {
                 Receipt::Purchase(receive) => self.purchase_receiver(receive),
             },
             Body::RevalueStock(it) => one(planner(it.plant)),
+            Body::CancelMovement(it) => one(Some(Required::Movement(it.movement))),
+            Body::CorrectPrice(it) => match it.goods {
+                ReceivedGoods::Receipt(event) => one(Some(Required::Movement(event))),
+                ReceivedGoods::Purchase(id) => one(self.purchase_planner(id)),
+            },
             Body::IssueStock(IssueStock { location, .. }) => controlled(self.location_planner(*location)),
             Body::AdjustStock(it) => controlled(self.location_planner(it.location)),
             Body::CountStock(it) => controlled(self.location_planner(it.location)),

@@ -3,7 +3,7 @@
 use super::plant_keys::{BlockKey, OriginKey, ReceiverKey, ValueKey};
 use super::venue_keys::{CaptureKey, ControlKey, TermsKey};
 use crate::codec::{record, tagged};
-use crate::command::{PolicyKey, WorkCentreKey};
+use crate::command::{OrderLine, PolicyKey, WorkCentreKey};
 use crate::types::{AccountId, AssetId, CommandId, PrefixId, PrincipalId, PurchaseId, Sequence, WorkOrderId};
 
 tagged! {
@@ -63,6 +63,8 @@ tagged! {
         34 => LastTypeChange(u8),
         /// The demand lines of a receiver's deliveries. See `plants/allocations.rs`.
         35 => Allocations(ReceiverKey),
+        /// The event that added a line to a firmed plan. See `plants/filled_lines.rs`.
+        36 => LineStart(OrderLine),
         /// Marks an offset account. See `books/goods.rs`.
         40 => OffsetAccount(AccountId),
         /// The [`RateLimits`](crate::command::RateLimits) of a principal.

@@ -44,6 +44,8 @@ tagged! {
         16 => OutputPage(OutputPage),
         /// The event that made an account a location, from feature level 4.
         17 => LocationSince(AccountId),
+        /// The recent receipts of purchases that have ended or were never ordered, from feature level 5.
+        18 => Bought(StockKey),
     }
 }
 

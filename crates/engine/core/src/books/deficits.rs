@@ -10,6 +10,7 @@ use super::transactions::Route;
 use crate::base::{Context, LedgerOf};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
+use crate::table::Slot;
 use crate::types::{AccountType, Amount, AssetKind};
 
 /// Returns whether an account of this type can have a deficit.
@@ -18,10 +19,10 @@ pub(super) const fn allows_deficit(kind: Option<AccountType>) -> bool {
 }
 
 impl<P: BooksHooks> LedgerOf<P> {
-    /// Returns whether a debit exceeds its account's funds, and may do so. A balance's own terms take precedence.
+    /// Returns whether a debit exceeds its account's funds, and may do so. Setting `may_issue` on the balance prevents that.
     #[cold]
-    pub(crate) fn runs_deficit(&self, route: Route, amount: Amount, cx: &Context<'_>) -> bool {
-        let (entry, asset) = (&self.books.accounts[route.debtor], &self.books.assets[route.asset]);
+    pub(crate) fn runs_deficit(&self, debtor: Slot, asset: Slot, amount: Amount, cx: &Context<'_>) -> bool {
+        let (entry, asset) = (&self.books.accounts[debtor], &self.books.assets[asset]);
         let account = entry.account.id;
         let balance = self.books.balances.entries.find((account, asset.id));
         self.has(Rule::Deficits)
@@ -29,7 +30,7 @@ impl<P: BooksHooks> LedgerOf<P> {
             && !entry.account.issuer
             && asset.kind == AssetKind::Currency
             && !P::is_item(self, asset.id)
-            && balance.is_none_or(|it| it.may_issue.is_none() && it.balance.credit_limit == Amount(0))
+            && balance.is_none_or(|it| it.may_issue.is_none())
             && amount.0 > self.own_funds(account, asset.id).max(0)
             && P::caller_may_run_deficit(self, account, cx)
     }

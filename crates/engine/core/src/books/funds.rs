@@ -112,7 +112,9 @@ impl<P: BooksHooks> LedgerOf<P> {
     /// Returns a balance on its account's normal side. The account need not have held the asset.
     #[must_use]
     pub fn normal_balance(&self, account: AccountId, asset: AssetId) -> NormalBalance {
-        let (posted, debits) = self.balance(account, asset).map_or((0, 0), |it| (it.posted.0, it.reserved.0));
+        let (posted, reserved) = self.balance(account, asset).map_or((0, 0), |it| (it.posted.0, it.reserved.0));
+        let debits = i128::from(reserved) + self.books.pendings.owed_from_proceeds(account, asset);
+        let debits = i64::try_from(debits).unwrap_or(i64::MAX);
         let credits = i64::try_from(self.books.pendings.incoming(account, asset)).unwrap_or(i64::MAX);
         if self.books.accounts.find(account).is_some_and(|entry| entry.is_debit_normal) {
             let available = (-posted).saturating_sub(credits);

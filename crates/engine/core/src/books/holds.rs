@@ -35,6 +35,14 @@ impl Share {
         })
     }
 
+    /// Adds another leg, unless the total would exceed an amount, whose products fit in 128 bits.
+    fn add(&mut self, other: Self) {
+        if self.total + other.total <= i64::MAX.into() {
+            self.captured += other.captured;
+            self.total += other.total;
+        }
+    }
+
     /// Returns whether this share is the smaller one. It may be rounded down only against a leg in the same asset, because
     /// one unit of another asset can be worth any amount.
     fn is_behind(&self, other: &Self) -> bool {
@@ -56,8 +64,9 @@ impl<P: BooksHooks> LedgerOf<P> {
         }
         let change = if post.keep_pending { LegChange::Captured } else { LegChange::Settled };
         let mut numbered = Vec::new();
+        let pays_from_proceeds = legs.iter().any(|(_, leg)| leg.from_proceeds.0);
         self.apply_legs(legs.len(), cx, |ledger, index, cx| {
-            let leg = &mut legs[index].1;
+            let (slot, leg) = &mut legs[index];
             let amount = post.amounts.get(index).copied().unwrap_or(leg.amount);
             if amount > leg.amount {
                 let figures = [
@@ -82,6 +91,10 @@ impl<P: BooksHooks> LedgerOf<P> {
             leg.amount.0 -= released.0;
             leg.posted.0 += amount.0;
             ledger.emit_leg(leg, change, amount, cx);
+            // A later leg checks its funds, in which this amount must not count as both paid and held.
+            if pays_from_proceeds {
+                ledger.update_pending(*slot, *leg);
+            }
             Ok(())
         })?;
         self.note_numbered_capture(post.transaction, &numbered);
@@ -103,12 +116,34 @@ impl<P: BooksHooks> LedgerOf<P> {
         let captures = || legs.iter().map(|(_, leg)| leg).zip(amounts.iter().copied());
         let binding: Vec<[Share; 2]> = captures()
             .filter(|(leg, amount)| self.binds_other_legs(leg, *amount, cx))
-            .map(|(leg, amount)| Share::after(leg, amount))
+            .map(|(leg, amount)| self.share_of_payment(leg, amount, captures(), cx))
             .collect();
         let is_behind =
             |own: [Share; 2]| binding.iter().any(|other| own[0].is_behind(&other[0]) || own[1].is_behind(&other[1]));
         let mut behind = captures().filter(|(leg, amount)| is_behind(Share::after(leg, *amount)));
         behind.find(|(leg, _)| !P::caller_may_trade(self, leg.credit, cx)).map(|(leg, _)| leg.leg)
+    }
+
+    /// Returns the share of a leg that binds others. The sources of one payment count together, so that a capture can take
+    /// from them in order.
+    fn share_of_payment<'a>(
+        &self,
+        leg: &Pending,
+        amount: Amount,
+        captures: impl Iterator<Item = (&'a Pending, Amount)>,
+        cx: &Context<'_>,
+    ) -> [Share; 2] {
+        let is_source = |other: &Pending| {
+            (other.credit, other.asset) == (leg.credit, leg.asset)
+                && other.leg != leg.leg
+                && self.has(Rule::NarrowGuards)
+                && !P::caller_may_trade(self, other.debit, cx)
+        };
+        let mut shares = Share::after(leg, amount);
+        for (source, amount) in captures.filter(|(other, _)| is_source(other)) {
+            shares.iter_mut().zip(Share::after(source, amount)).for_each(|(share, more)| share.add(more));
+        }
+        shares
     }
 
     /// Returns whether the other legs must keep up with the capture of this one. They need not if the caller is its payer,

@@ -51,6 +51,8 @@ pub struct Pendings {
     by_account: BTreeMap<(AccountId, bool, Sequence), Slot>,
     /// The total that is held for each credit account, unless it is zero.
     incoming: BTreeMap<(AccountId, AssetId), i128>,
+    /// The total that each debit account is to pay from the proceeds of holds, unless it is zero.
+    from_proceeds: BTreeMap<(AccountId, AssetId), i128>,
 }
 
 impl Pendings {
@@ -59,6 +61,7 @@ impl Pendings {
         let mut pendings = Self {
             entries: Slab::with_rows(rows.clone()),
             of_debtor: Links::default(),
+            from_proceeds: BTreeMap::new(),
             transfers: Index::new(seed),
             transactions: BTreeMap::new(),
             by_account: BTreeMap::new(),
@@ -116,17 +119,27 @@ impl Pendings {
         self.incoming.get(&(account, asset)).copied().unwrap_or(0)
     }
 
-    fn add_incoming(&mut self, pending: &Pending, change: i128) {
-        let key = (pending.credit, pending.asset);
-        let total = self.incoming.entry(key).or_default();
-        *total += change;
-        if *total == 0 {
-            self.incoming.remove(&key);
+    /// Returns the total that holds would debit from a balance without having reserved it.
+    pub fn owed_from_proceeds(&self, account: AccountId, asset: AssetId) -> i128 {
+        self.from_proceeds.get(&(account, asset)).copied().unwrap_or(0)
+    }
+
+    fn add_to_totals(&mut self, pending: &Pending, change: i128) {
+        let add = |totals: &mut BTreeMap<_, i128>, key| {
+            let total = totals.entry(key).or_default();
+            *total += change;
+            if *total == 0 {
+                totals.remove(&key);
+            }
+        };
+        add(&mut self.incoming, (pending.credit, pending.asset));
+        if pending.from_proceeds.0 {
+            add(&mut self.from_proceeds, (pending.debit, pending.asset));
         }
     }
 
     fn index(&mut self, slot: Slot, pending: &Pending) {
-        self.add_incoming(pending, pending.amount.0.into());
+        self.add_to_totals(pending, pending.amount.0.into());
         self.by_account.extend(account_keys(pending).map(|key| (key, slot)));
         if pending.is_leg() {
             self.transactions.entry(pending.id).or_default().push(slot);
@@ -138,7 +151,7 @@ impl Pendings {
     /// Removes an entry from the indexes. A transaction's legs always end together, so removing any one leg removes the
     /// whole transaction from `transactions`.
     fn unindex(&mut self, slot: Slot, pending: &Pending) {
-        self.add_incoming(pending, -i128::from(pending.amount.0));
+        self.add_to_totals(pending, -i128::from(pending.amount.0));
         for key in account_keys(pending) {
             self.by_account.remove(&key);
         }
@@ -166,18 +179,19 @@ impl<P: BooksHooks> LedgerOf<P> {
         self.undo.record(&mut self.books.undo_log, BooksStep::PendingAdded { slot });
     }
 
-    /// Changes an entry's amounts or expiry. This cannot be rolled back.
+    /// Changes an entry's amounts or expiry.
     pub(super) fn update_pending(&mut self, slot: Slot, pending: Pending) {
         self.touch(Table::Pending, slot);
         let change = pending.amount.0 - self.books.pendings.entries[slot].pending.amount.0;
-        self.books.pendings.add_incoming(&pending, change.into());
+        self.books.pendings.add_to_totals(&pending, change.into());
         self.count_held(&pending, pending.reserved_of(Amount(change)).0);
         let entry = &mut self.books.pendings.entries[slot];
         if let Some(deadline) = entry.deadline() {
             self.deadlines.remove(&deadline);
         }
-        entry.pending = pending;
+        let before = std::mem::replace(&mut entry.pending, pending);
         self.deadlines.extend(entry.deadline());
+        self.undo.record(&mut self.books.undo_log, BooksStep::PendingChanged { slot, before });
     }
 
     pub(super) fn remove_pending(&mut self, slot: Slot) -> PendingEntry {

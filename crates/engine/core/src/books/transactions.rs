@@ -86,7 +86,7 @@ impl<P: BooksHooks> LedgerOf<P> {
         let amount = if leg.terms.up_to { wanted.min(Amount(self.own_funds(debit, leg.asset).max(0))) } else { wanted };
         deferred.rest = Amount(wanted.0 - amount.0);
         if !new.pending {
-            let in_deficit = new.allow_deficit && self.runs_deficit(route, amount, cx);
+            let in_deficit = new.allow_deficit && self.runs_deficit(route.debtor, route.asset, amount, cx);
             let funds =
                 if in_deficit { self.check_deficit(route, amount, cx) } else { self.check_funds(route, amount, cx) };
             if in_deficit {

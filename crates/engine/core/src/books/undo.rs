@@ -6,6 +6,7 @@
 use super::Books;
 use super::hooks::BooksHooks;
 use super::pendings::PendingEntry;
+use super::records::Pending;
 use crate::base::slots::Neighbours;
 use crate::base::{BalanceKey, Context, LedgerOf};
 use crate::event::EffectsMark;
@@ -20,6 +21,7 @@ pub(super) enum BooksStep {
     BalanceAdded { owner: Slot },
     OverdraftNoted { key: BalanceKey, before: Option<Amount> },
     PendingAdded { slot: Slot },
+    PendingChanged { slot: Slot, before: Pending },
     PendingRemoved { slot: Slot, position: Neighbours, entry: PendingEntry },
 }
 
@@ -86,6 +88,7 @@ impl<P: BooksHooks> LedgerOf<P> {
                 }
                 BooksStep::OverdraftNoted { key, before } => self.set_overdraft(key, before),
                 BooksStep::PendingAdded { slot } => _ = self.remove_pending(slot),
+                BooksStep::PendingChanged { slot, before } => self.update_pending(slot, before),
                 BooksStep::PendingRemoved { slot, position, entry } => self.put_pending_back(slot, position, entry),
             }
         }

@@ -78,6 +78,8 @@ impl Ledger {
             Body::ReleaseIssuedLot(it) => self.release_issued_lot(it, cx),
             Body::RevalueStock(it) => self.revalue_stock(it, cx),
             Body::CarryOverValue(it) => self.carry_over_value(it, cx),
+            Body::CancelMovement(it) => self.cancel_movement(it, cx),
+            Body::CorrectPrice(it) => self.correct_price(it, cx),
             Body::DescribeAccount(it) => self.describe_account(it, cx),
             Body::Transaction(it) => self.transaction(id, it, cx),
             Body::PostTransaction(it) => self.post_transaction(it, cx),

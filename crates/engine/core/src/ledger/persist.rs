@@ -181,6 +181,7 @@ impl Ledger {
             | PieceKey::Value(_)
             | PieceKey::Origin(_)
             | PieceKey::ExpiredLots(_)
+            | PieceKey::LineStart(_)
             | PieceKey::PurchasePrice(_) => self.restore_plants_piece(of, bytes),
             PieceKey::Prefix(_) | PieceKey::TokenSession(_) | PieceKey::GatewaySession(_) | PieceKey::RateLimits(_) => {
                 self.access.restore_access_piece(of, bytes)

@@ -1,4 +1,5 @@
-//! The demand lines that each receiver's deliveries are counted against.
+//! The demand lines that each receiver's deliveries at feature level 4 are counted against. Later deliveries
+//! [record their lines](super::filled_lines) instead.
 //!
 //! An undo [reallocates](super::reallocation) them, and leaves an *undone* allocation with the shares that it freed, so
 //! that its own undo can put them back.
@@ -105,6 +106,14 @@ impl Allocations {
 
     pub(super) fn get(&self, key: ReceiverKey) -> &[Allocation] {
         self.by_receiver.get(&key).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns whether the original of a shipment has, or had, units in an allocation.
+    pub(super) fn has_original_of(&self, shipment: &Shipment) -> bool {
+        self.get(shipment.key).iter().any(|it| match (it.source, shipment.source) {
+            (None, DeliverySource::Event(original)) => original <= it.last,
+            (source, original) => source == Some(original) || it.includes(shipment),
+        })
     }
 
     /// Returns the allocations of all receivers of a plant's item.

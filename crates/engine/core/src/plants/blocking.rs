@@ -172,7 +172,9 @@ impl<P: PlantsHooks> LedgerOf<P> {
         slot: Slot,
         mut outputs: impl Iterator<Item = AssetId>,
     ) -> Result<Provenance, Rejection> {
-        if !self.has(Rule::BlocksPropagate) || !self.plants.holds_blocked_lot(slot) {
+        if !self.has(Rule::BlocksPropagate)
+            || !self.plants.holds_blocked_lot(slot, !self.has(Rule::ExpiryCheckedAtIssue))
+        {
             return Ok(Provenance::Clean);
         }
         if outputs.all(|asset| self.plants.is_tracked(asset)) {
@@ -182,10 +184,10 @@ impl<P: PlantsHooks> LedgerOf<P> {
         }
     }
 
-    /// Marks the lots that the next event issues manually (not by backflush) as unconsumed. They keep that mark at
+    /// Below feature level 5, marks the lots that the next event issues manually (not by backflush) as unconsumed. They keep that mark at
     /// least until the next completion, even if earlier units were completed before their material was issued.
     pub(super) fn remember_unconsumed_lots(&mut self, order: &WorkOrder) {
-        if self.has(Rule::BlocksPropagate) {
+        if self.has(Rule::BlocksPropagate) && !self.has(Rule::ExpiryCheckedAtIssue) {
             for (asset, number) in self.plants.transit.sent_by(order.location).collect::<Vec<_>>() {
                 self.put_origin_flag(OriginKey::Unconsumed(OrderLot { work_order: order.id, asset, number }), true);
             }
@@ -262,9 +264,10 @@ impl<P: PlantsHooks> LedgerOf<P> {
 }
 
 impl Plants {
-    /// Returns whether a lot blocks an order's products. Material that was consumed before it expired blocks nothing,
-    /// but a quarantine also applies to consumed material, because the ledger cannot tell which units contain it.
-    fn holds_blocked_lot(&self, slot: Slot) -> bool {
+    /// Returns whether a lot blocks an order's products. A quarantine also applies to consumed material, because the ledger
+    /// cannot tell which units contain it. An expiry applies only to products that are made again and, if `unused_expires`,
+    /// to material that has not been consumed.
+    fn holds_blocked_lot(&self, slot: Slot, unused_expires: bool) -> bool {
         let (orders, origins) = (&self.work_orders, &self.origins);
         let (entry, terms) = (&orders.entries[slot], &self.lots.terms);
         let work_order = entry.order.id;
@@ -274,11 +277,12 @@ impl Plants {
         };
         let mut lines = entry.lines.iter().map(|&part| orders.line(part)).filter(|it| terms.has_blocked(it.component));
         let is_material_blocked = lines.any(|line| {
-            let is_unconsumed = has_unconsumed(&entry.order, line);
+            let is_unconsumed = unused_expires && has_unconsumed(&entry.order, line);
             let mut lots = entry.lots.range(super::issued::all_of(line.component));
             lots.any(|(&(asset, number), _)| blocks(OrderLot { work_order, asset, number }, is_unconsumed))
         });
-        let mut unused = origins.unconsumed_lots(work_order).chain(origins.undone_lots(work_order));
+        let mut unused =
+            origins.unconsumed_lots(work_order).filter(|_| unused_expires).chain(origins.undone_lots(work_order));
         is_material_blocked || unused.any(|lot| blocks(lot, true))
     }
 }

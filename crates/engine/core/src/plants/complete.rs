@@ -19,7 +19,7 @@ use super::records::{Requirement, WorkOrder};
 use super::release::sum_of;
 use super::work_orders::ACTIVE_STATES;
 use crate::base::{Context, LedgerOf};
-use crate::command::{ByProduct, CompleteWorkOrder, CreateWorkOrder, ReportOperation};
+use crate::command::{ByProduct, CompleteWorkOrder, CreateWorkOrder, MissingIssues, ReportOperation};
 use crate::event::{EventBody, OperationReported, WorkOrderCompleted};
 use crate::figures::Figure;
 use crate::rejection::Rejection;
@@ -88,7 +88,12 @@ impl<P: PlantsHooks> LedgerOf<P> {
         let units = self.check_units(slot, &order, complete, cx)?;
         let mut lines = self.plants.lines_of(slot);
         let done = order.done() + units;
-        let issues = if order.backflush { self.backflush(&order, &lines, done, cx)? } else { Vec::new() };
+        let issues = match complete.missing_issues {
+            _ if order.backflush => self.backflush(&order, &lines, done, cx)?,
+            Some(MissingIssues::Issue) => self.backflush(&order, &lines, done, cx)?,
+            Some(MissingIssues::Refuse) => self.check_issued(&order, &lines, done, cx).map(|()| Vec::new())?,
+            Some(MissingIssues::Skip) | None => Vec::new(),
+        };
         let by_products = self.plants.yield_of(slot, units)?;
         let made = self.check_made(&order, complete, cx)?;
         self.check_by_products(&order, complete.good, made, &by_products, &issues, cx)?;
@@ -161,6 +166,30 @@ impl<P: PlantsHooks> LedgerOf<P> {
             return Err(Rejection::OperationOutOfOrder);
         }
         Ok(units)
+    }
+
+    /// Rejects finishing `done` units if their share of a component, rounded down, has not been issued.
+    fn check_issued(
+        &self,
+        order: &WorkOrder,
+        lines: &[Requirement],
+        done: u64,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
+        for line in lines {
+            let used = i128::from(line.required.0) * i128::from(done) / i128::from(order.quantity.0);
+            if used > line.issued.0.into() {
+                let figures = [Figure::Required(used), Figure::Available(line.issued.0.into())];
+                return Err(self.explain_for(
+                    Rejection::MaterialsNotIssued,
+                    order.location,
+                    line.component,
+                    figures,
+                    cx,
+                ));
+            }
+        }
+        Ok(())
     }
 
     /// Returns the material issues for a backflush. For each component, the issue brings the total issued quantity up
@@ -337,7 +366,7 @@ mod tests {
 
     fn complete(work_order: WorkOrderId, good: u64, scrap: u64, loss: u64) -> Body {
         let (good, scrap, loss) = (Quantity(good), Quantity(scrap), Quantity(loss));
-        Body::CompleteWorkOrder(CompleteWorkOrder { work_order, good, scrap, loss, lot: None })
+        Body::CompleteWorkOrder(CompleteWorkOrder { work_order, good, scrap, loss, lot: None, missing_issues: None })
     }
 
     fn report(work_order: WorkOrderId, operation: u32, good: u64, scrap: u64) -> Body {
@@ -360,7 +389,11 @@ mod tests {
         assert_eq!((shop.balance(YARD, CART), shop.balance(WORKS, CART)), ((2, 0), (-2, 0)), "one cart was scrapped");
         assert_eq!(state(&shop, id), WorkOrderState::Completed);
         assert_eq!(shop.expect_rejection(complete(id, 1, 0, 0)), Rejection::WorkOrderInOtherState);
-        shop.accept(Body::SetWorkOrder(SetWorkOrder { work_order: id, change: WorkOrderChange::Close }));
+        shop.accept(Body::SetWorkOrder(SetWorkOrder {
+            work_order: id,
+            change: WorkOrderChange::Close,
+            unused_materials: None,
+        }));
     }
 
     #[test]
@@ -454,7 +487,8 @@ mod tests {
         shop.accept(Body::DefineBom(Box::new(bom(GLUE, vec![line(AXLE, 1)]))));
         let id = shop.release(CreateWorkOrder { product: GLUE, ..cart(2) });
         let (good, scrap, loss) = (Quantity(1), Quantity(1), Quantity(0));
-        let named = CompleteWorkOrder { work_order: id, good, scrap, loss, lot: Some(code("G-7")) };
+        let named =
+            CompleteWorkOrder { work_order: id, good, scrap, loss, lot: Some(code("G-7")), missing_issues: None };
         shop.accept(Body::CompleteWorkOrder(named.clone()));
         let last = shop.ledger.lots(SHELF, GLUE).last().map(|lot| (lot.number, lot.quantity.0));
         assert_eq!(last, Some((code("G-7"), 1)));

@@ -7,8 +7,8 @@
 //!
 //! A delivery first consumes the receiver's customer orders, and then those of the other locations of the receiver's
 //! plant. Any excess consumes the demand in other plans, earliest due day first, as sales consume a forecast. A
-//! quantity beyond all demand has no effect. Returned goods do not restore demand; a replacement requires a new demand
-//! line. A reversal or a cancellation [restores it](super::undone_demand).
+//! quantity beyond all demand has no effect. An issue that names its line fills only that one. A reversal, a cancellation
+//! and, on request, a return [reopen the lines](super::filled_lines).
 //!
 //! A transfer to a plant whose stock policy sources the item from this plant never consumes the forecast. Its demand
 //! comes from the receiving plant's planned purchase, and ends when that purchase is received.
@@ -22,6 +22,7 @@ use super::records::PlanLine;
 use super::undo::PlantsStep;
 use super::undone_demand::is_reversal;
 use crate::base::{Context, LedgerOf, ReceiverKey};
+use crate::command::OrderLine;
 use crate::event::{DeliveredLine, DeliverySource, DemandDelivered, EventBody, LegChange, Posting, RecordView};
 use crate::rules::Rule;
 use crate::state::Table;
@@ -82,7 +83,9 @@ impl Consumed {
 fn movements(record: RecordView<'_>) -> impl Iterator<Item = (Sequence, DeliverySource, &[Posting])> {
     record.events().filter_map(|(event, body, postings)| {
         let source = match body {
-            EventBody::StockMoved(moved) if moved.kind == StockMoveKind::Return => return None,
+            EventBody::StockMoved(moved) if moved.kind == StockMoveKind::Return || moved.cancels.is_some() => {
+                return None;
+            }
             EventBody::TradeCancelled(_) => return None,
             EventBody::TradeSettled(trade) if trade.id != trade.original => return None,
             EventBody::LegChanged(leg) if leg.change != LegChange::Posted => {
@@ -120,24 +123,58 @@ impl<P: PlantsHooks> LedgerOf<P> {
                 let left = receivers.into_iter().map(fill).sum();
                 self.consume_demand(of, None, left, &mut consumed);
             }
-            self.emit_demand(true, DemandDelivered { lines: consumed.lines, movement: Sequence(0), undone: None }, cx);
+            self.emit_demand(true, DemandDelivered { lines: consumed.lines, ..Default::default() }, cx);
         } else if !is_reversal(record) {
+            let named = record.stock_movement().and_then(|(_, moved)| moved.order_line);
             let movements =
                 movements(record).map(|(event, source, postings)| (event, self.shipments_of(source, postings)));
             for (movement, shipments) in movements.filter(|it| !it.1.is_empty()).collect::<Vec<_>>() {
+                if self.are_final(&shipments) {
+                    self.fill_lines(&shipments, named, movement, cx);
+                    continue;
+                }
                 shipments.into_iter().for_each(|shipment| self.ship(shipment, movement, &mut consumed));
-                self.emit_demand(true, DemandDelivered { lines: consumed.take_lines(), movement, undone: None }, cx);
+                self.emit_demand(
+                    true,
+                    DemandDelivered { lines: consumed.take_lines(), movement, ..Default::default() },
+                    cx,
+                );
             }
         }
+    }
+
+    /// Returns whether the lines of these shipments are final. A hold or a trade that has allocations keeps using them.
+    pub(super) fn are_final(&self, shipments: &[Shipment]) -> bool {
+        self.has(Rule::DocumentsRecorded) && !shipments.iter().any(|it| self.plants.allocations.has_original_of(it))
+    }
+
+    /// Counts the shipments of the event `movement` against the line that it names, or else against their receivers' demand.
+    pub(super) fn fill_lines(
+        &mut self,
+        shipments: &[Shipment],
+        named: Option<OrderLine>,
+        movement: Sequence,
+        cx: &mut Context<'_>,
+    ) {
+        let named = named.map(|it| self.plants.plans.line_slot(it.plan, it.line).expect("the line was checked"));
+        let mut consumed = Consumed::new();
+        for shipment in shipments {
+            match named {
+                Some(line) => _ = self.consume_line(line, shipment.quantity, &mut consumed),
+                None => self.consume_for(shipment.key, shipment.quantity, &mut consumed),
+            }
+        }
+        let filled = DemandDelivered { lines: consumed.lines, movement, is_final: true, ..Default::default() };
+        self.emit_demand(true, filled, cx);
     }
 
     /// Reports demand that was delivered or restored, unless there is nothing to report.
     pub(super) fn emit_demand(&mut self, delivers: bool, demand: DemandDelivered, cx: &mut Context<'_>) {
         let event = if delivers { EventBody::DemandDelivered } else { EventBody::DemandRestored };
-        let DemandDelivered { lines, movement, mut undone } = demand;
+        let DemandDelivered { lines, movement, mut undone, is_final, is_part } = demand;
         let without_lines = (lines.is_empty() && undone.is_some()).then_some(&lines[..]);
         for lines in lines.chunks(DemandDelivered::LINES_MAX).chain(without_lines) {
-            let part = DemandDelivered { lines: lines.to_vec(), movement, undone: undone.take() };
+            let part = DemandDelivered { lines: lines.to_vec(), movement, undone: undone.take(), is_final, is_part };
             self.emit(event(Box::new(part)), cx);
         }
     }
@@ -341,7 +378,14 @@ mod tests {
     }
 
     fn issue(quantity: u64, to: crate::types::AccountId) -> Body {
-        Body::IssueStock(IssueStock { location: SHELF, asset: WHEEL, quantity: Quantity(quantity), to, lot: None })
+        Body::IssueStock(IssueStock {
+            location: SHELF,
+            asset: WHEEL,
+            quantity: Quantity(quantity),
+            to,
+            lot: None,
+            order_line: None,
+        })
     }
 
     /// Returns the number of lines in the `DemandDelivered` event, if there is one.

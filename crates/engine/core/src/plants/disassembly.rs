@@ -156,6 +156,8 @@ impl<P: PlantsHooks> LedgerOf<P> {
             counted,
             lot,
             reason,
+            order_line: None,
+            cancels: None,
         };
         let mut moves = vec![moved(product, location, production)];
         moves.extend(recovered.iter().map(|part| moved(*part, production, location)));

@@ -162,7 +162,7 @@ mod tests {
         let planned = shop.create(cart(1));
         let [started, cancelled] = [(); 2].map(|()| shop.release(cart(1)));
         for (work_order, change) in [(started, WorkOrderChange::Start), (cancelled, WorkOrderChange::Cancel)] {
-            shop.accept(Body::SetWorkOrder(SetWorkOrder { work_order, change }));
+            shop.accept(Body::SetWorkOrder(SetWorkOrder { work_order, change, unused_materials: None }));
         }
         for _ in 0..2 {
             let ids = |product, state, first: u64| -> Vec<_> {

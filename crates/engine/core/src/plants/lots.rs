@@ -300,7 +300,13 @@ impl<P: PlantsHooks> LedgerOf<P> {
     /// Emits the lot movements of the preceding event, and the quarantines that they cause.
     #[cold]
     fn emit_lot_moves(&mut self, cx: &mut Context<'_>) {
+        let follows_stock_move = matches!(
+            cx.effects.last_record().and_then(|record| record.bodies().next_back()),
+            Some(EventBody::StockMoved(_))
+        );
+        let has_ages = follows_stock_move && self.has(Rule::DocumentsRecorded);
         let lots = &mut self.plants.transit;
+        let ages = if has_ages { lots.ages.clone() } else { Vec::new() };
         assert!(lots.in_transit.is_empty(), "every debited lot is credited in the same event");
         lots.named.clear();
         lots.returned_lots.clear();
@@ -312,7 +318,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
             event.is_some_and(|it| it.settled_transfer().or(it.transaction()).is_some())
         };
         to_quarantine.retain(|(.., cause)| *cause != Cause::FromCustomer || is_transfer());
-        self.emit(EventBody::LotsMoved(LotsMoved { moves }), cx);
+        self.emit(EventBody::LotsMoved(LotsMoved { moves, ages }), cx);
         for (asset, number, cause) in to_quarantine {
             self.quarantine(asset, number, cause, cx);
         }

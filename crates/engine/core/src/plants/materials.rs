@@ -5,11 +5,13 @@
 
 use super::Plants;
 use super::hooks::PlantsHooks;
+use super::issued::all_of;
 use super::items::fits;
+use super::lots::LOTS_TAKEN_MAX;
 use super::records::{Item, Requirement, WorkOrder, cost_rounded};
 use super::work_orders::ACTIVE_STATES;
 use crate::base::{Context, LedgerOf};
-use crate::command::{IssueMaterials, Material, ReturnMaterials};
+use crate::command::{IssueMaterials, Material, ReturnMaterials, UnusedMaterials};
 use crate::event::{EventBody, MaterialMoved, MaterialsIssued, MaterialsReturned};
 use crate::figures::Figure;
 use crate::rejection::Rejection;
@@ -155,10 +157,9 @@ impl<P: PlantsHooks> LedgerOf<P> {
     ) -> Result<(), Rejection> {
         let Material { component, quantity, lot } = return_command.material;
         let slot = self.find_work_order(return_command.work_order)?;
-        let mut order = self.plants.workable(slot, &[WorkOrderState::InProgress, WorkOrderState::Completed])?;
-        let mut lines = self.plants.lines_of(slot);
-        let line = lines.iter_mut().find(|line| line.component == component);
-        let line = line.ok_or(Rejection::UnknownComponent)?;
+        let order = self.plants.workable(slot, &[WorkOrderState::InProgress, WorkOrderState::Completed])?;
+        let lines = self.plants.lines_of(slot);
+        let line = lines.iter().find(|line| line.component == component).ok_or(Rejection::UnknownComponent)?;
         if quantity == Quantity(0) {
             return Err(Rejection::Overflow);
         }
@@ -166,31 +167,85 @@ impl<P: PlantsHooks> LedgerOf<P> {
             let figures = [Figure::Requested(quantity.0.into()), Figure::Maximum(line.issued.0.into())];
             return Err(self.explain_for(Rejection::ReturnAboveIssued, order.location, component, figures, cx));
         }
-        let production = self.active_account(self.plants.production_of(&order))?;
-        let receiver = self.active_account(order.location)?;
-        self.check_allowed(receiver, component)?;
-        let asset = self.books.known_asset(component)?;
-        let amount = quantity.0 as i64;
-        self.check_supply(production, asset, amount, cx)?;
+        self.check_return(&order, component, quantity, cx)?;
         let lot = self.resolved_lot(lot, cx)?;
         let lots = self.plants.lots_to_return(slot, component, lot, quantity)?;
+        self.put_back_material(slot, Material { component, quantity, lot }, &lots, cx);
+        self.emit_resolution(cx);
+        Ok(())
+    }
 
+    /// Rejects ending an order that holds materials which no finished unit has used, or returns them to stock.
+    pub(super) fn settle_unused_materials(
+        &mut self,
+        slot: Slot,
+        choice: UnusedMaterials,
+        cx: &mut Context<'_>,
+    ) -> Result<(), Rejection> {
+        let entry = &self.plants.work_orders.entries[slot];
+        let order = entry.order;
+        // The products of a completed order carry the cost of all its materials.
+        if choice == UnusedMaterials::Scrap || order.state != WorkOrderState::InProgress {
+            return Ok(());
+        }
+        let mut returns = Vec::new();
+        for Requirement { component, required, issued, .. } in self.plants.lines_of(slot) {
+            let used = (u128::from(required.0) * u128::from(order.done())).div_ceil(order.quantity.0.into());
+            let quantity = Quantity(issued.0.saturating_sub(u64::try_from(used).unwrap_or(u64::MAX)));
+            if quantity.0 == 0 {
+                continue;
+            }
+            if choice == UnusedMaterials::Refuse {
+                let figures = [Figure::Available(quantity.0.into())];
+                return Err(self.explain_for(Rejection::MaterialsUnused, order.location, component, figures, cx));
+            }
+            // Only the user knows which of several lots the finished units have used.
+            if quantity < issued && entry.lots.range(all_of(component)).nth(1).is_some() {
+                return Err(self.explain_lot(Rejection::LotRequired, component, None, cx));
+            }
+            self.check_return(&order, component, quantity, cx)?;
+            let lots = self.plants.lots_to_return(slot, component, None, quantity)?;
+            returns.push((Material { component, quantity, lot: None }, lots));
+        }
+        if returns.iter().map(|(_, lots)| lots.len()).sum::<usize>() > LOTS_TAKEN_MAX {
+            return Err(Rejection::LotsAboveMax);
+        }
+        returns.into_iter().for_each(|(material, lots)| self.put_back_material(slot, material, &lots, cx));
+        Ok(())
+    }
+
+    fn check_return(
+        &self,
+        order: &WorkOrder,
+        component: AssetId,
+        quantity: Quantity,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
+        let production = self.active_account(self.plants.production_of(order))?;
+        self.check_allowed(self.active_account(order.location)?, component)?;
+        self.check_supply(production, self.books.known_asset(component)?, quantity.0 as i64, cx)
+    }
+
+    /// Applies a validated return, in the issued lots that `lots` selects.
+    fn put_back_material(&mut self, slot: Slot, material: Material, lots: &[(Slot, u64)], cx: &mut Context<'_>) {
+        let Material { component, quantity, lot } = material;
+        let mut order = self.plants.work_orders.entries[slot].order;
+        let mut lines = self.plants.lines_of(slot);
+        let line = lines.iter_mut().find(|line| line.component == component).expect("the component was checked");
         let (kept, issued) = (i128::from(line.issued.0 - quantity.0), i128::from(line.issued.0));
         let cost = line.cost - average(line.cost, kept, issued);
         line.issued.0 -= quantity.0;
         line.cost -= cost;
         order.cost -= cost;
-        self.return_lots(slot, &lots);
-        let debit = self.balance_slot(production, asset);
-        let credit = self.balance_slot(receiver, asset);
-        self.post(debit, -amount, 0, cx);
-        self.post(credit, amount, 0, cx);
+        self.return_lots(slot, lots);
+        let [debit, credit] =
+            [self.plants.production_of(&order), order.location].map(|it| self.balance_of(it, component));
+        self.post(debit, -(quantity.0 as i64), 0, cx);
+        self.post(credit, quantity.0 as i64, 0, cx);
         self.put_lines(slot, &lines);
         self.put_order(slot, order);
         let material = MaterialMoved { component, quantity, over: Quantity(0), lot, cost };
         self.emit(EventBody::MaterialsReturned(Box::new(MaterialsReturned { order, material })), cx);
-        self.emit_resolution(cx);
-        Ok(())
     }
 
     /// Stores an order, and updates its groups and the on-order totals.
@@ -381,7 +436,14 @@ mod tests {
         shop.accept(Body::DefineBom(Box::new(bom(BOX, parts.map(|part| line(part, each)).to_vec()))));
         let id = shop.release(CreateWorkOrder { product: BOX, backflush: true, ..cart(1) });
         let (good, scrap, loss) = (Quantity(1), Quantity(0), Quantity(0));
-        let complete = Body::CompleteWorkOrder(CompleteWorkOrder { work_order: id, good, scrap, loss, lot: None });
+        let complete = Body::CompleteWorkOrder(CompleteWorkOrder {
+            work_order: id,
+            good,
+            scrap,
+            loss,
+            lot: None,
+            missing_issues: None,
+        });
         assert_eq!(shop.expect_rejection(issue(id, &[])), Rejection::LotsAboveMax);
         assert_eq!(shop.expect_rejection(complete.clone()), Rejection::LotsAboveMax);
         let events = shop.accept(issue(id, &[0, 1, 2, 3].map(|index: usize| (parts[index], each))));

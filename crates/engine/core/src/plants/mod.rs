@@ -8,8 +8,10 @@
 //! share the same balances, so goods go to whichever order or work order reserves them first.
 
 mod allocations;
+mod assignment;
 mod blocking;
 mod boms;
+mod cancellation;
 mod complete;
 mod costs;
 mod customer_orders;
@@ -18,6 +20,7 @@ mod details;
 mod deviations;
 mod disassembly;
 mod expired_lots;
+mod filled_lines;
 mod firming;
 mod groups;
 mod hooks;
@@ -43,6 +46,7 @@ mod reallocation;
 mod receipts;
 mod recorded_lots;
 mod release;
+mod reorder;
 mod replan;
 mod requirements;
 mod resolution;

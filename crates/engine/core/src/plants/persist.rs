@@ -174,6 +174,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
         let mut restored = Plans {
             entries: Slab::with_rows(plans.iter().map(|(slot, plan)| (*slot, entry(*plan)))),
             lines: Slab::with_rows(lines.iter().copied()),
+            line_starts: std::mem::take(&mut self.plants.plans.line_starts),
             by_id: BTreeMap::new(),
             open_demand: BTreeMap::new(),
         };
@@ -269,6 +270,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
             PieceKey::Deviations(order) => _ = production.deviations.insert(order, read_value(bytes)?),
             PieceKey::ExpiredLots(key) => production.lots.terms.expired.restore(key, read_value(bytes)?)?,
             PieceKey::PurchasePrice(id) => _ = production.exact_prices.insert(id, read_value(bytes)?),
+            PieceKey::LineStart(line) => _ = production.plans.line_starts.insert(line, read_value(bytes)?),
             PieceKey::Value(key) => self.plants.restore_value_piece(key, bytes)?,
             PieceKey::Origin(key) => self.plants.restore_origin_piece(key, bytes)?,
             _ => unreachable!("{key:?} is not a key of the plants"),

@@ -13,13 +13,13 @@ use super::records::{PlanLine, ProductionPlan};
 use super::work_orders::can_be_ordered;
 use crate::base::slots::Slab;
 use crate::base::{Context, LedgerOf};
-use crate::command::{ClosePlan, CreatePlan, DemandLine, SetPlanLines};
+use crate::command::{ClosePlan, CreatePlan, DemandLine, OrderLine, SetPlanLines};
 use crate::event::{EventBody, PlanClosed, PlanCreated};
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
-use crate::types::{AccountId, AssetId, Day, PlanId, PlanLineId, PlanState, PlantId, Quantity, Source};
+use crate::types::{AccountId, AssetId, Day, PlanId, PlanLineId, PlanState, PlantId, Quantity, Sequence, Source};
 
 /// [`SetPlanLines::ALL_LINES_MAX`], or a limit that this crate's unit tests can reach.
 pub(super) const ALL_LINES_MAX: usize =
@@ -47,6 +47,8 @@ pub struct Plans {
     pub by_id: BTreeMap<PlanId, Slot>,
     /// The index of open demand.
     pub open_demand: OpenDemand,
+    /// The event that created each line which was added to a firmed plan, from feature level 5.
+    pub line_starts: BTreeMap<OrderLine, Sequence>,
 }
 
 impl Plans {
@@ -124,8 +126,14 @@ impl<P: PlantsHooks> LedgerOf<P> {
         let replaced = set.set.iter().filter(|new| old(new).is_some_and(|old| old.product != new.product));
         let rescheduled = set.set.iter().filter(|new| old(new).is_some_and(|old| old.due != new.due));
         let rescheduled = rescheduled.map(|new| new.line).collect();
+        let started = set.set.iter().filter(|new| old(new).is_none_or(|old| old.product != new.product));
+        let started: Vec<_> = started.filter(|_| plans.entries[slot].plan.state == PlanState::Firmed).collect();
         self.end_allocated_lines(slot, &replaced.map(|new| new.line).chain(set.remove.iter().copied()).collect());
+        for new in started {
+            self.set_line_start(OrderLine { plan: set.plan, line: new.line }, true);
+        }
         for line in &set.remove {
+            self.set_line_start(OrderLine { plan: set.plan, line: *line }, false);
             let plans = &mut self.plants.plans;
             let at = plans.entries[slot].lines.remove(line).expect("the removed line was validated");
             plans.unindex_line(at);
@@ -223,9 +231,10 @@ impl<P: PlantsHooks> LedgerOf<P> {
         if entry.customer.is_some() {
             self.touch(Table::CustomerOrder, slot);
         }
-        for line in entry.lines.into_values() {
-            self.plants.plans.lines.remove(line);
-            self.touch(Table::PlanLine, line);
+        for (line, at) in entry.lines {
+            self.set_line_start(OrderLine { plan: close.plan, line }, false);
+            self.plants.plans.lines.remove(at);
+            self.touch(Table::PlanLine, at);
         }
         if entry.plan.state == PlanState::Firmed {
             self.header.planning_changed = self.next_sequence();

@@ -13,7 +13,7 @@ use crate::base::{Context, LedgerOf, PieceKey};
 use crate::command::{PolicyKey, SetStockPolicy, StockPolicy};
 use crate::event::EventBody;
 use crate::rejection::Rejection;
-use crate::types::{AccountId, AssetId, LotRule, PlantId, Quantity};
+use crate::types::{AccountId, AssetId, PlantId, Quantity};
 
 impl<P: PlantsHooks> LedgerOf<P> {
     pub(crate) fn set_stock_policy(&mut self, set: &SetStockPolicy, cx: &mut Context<'_>) -> Result<(), Rejection> {
@@ -88,20 +88,6 @@ impl<P: PlantsHooks> LedgerOf<P> {
             }
         }
         StockPolicy { safety_stock: policy.safety_stock.max(Quantity(in_locations)), ..policy }
-    }
-
-    /// Returns the quantity of an item that a plant or location should order now, according to its policy. A location
-    /// that another location replenishes ignores the item's lot rule, because nothing is bought or made.
-    #[must_use]
-    pub fn to_replenish(&self, key: PolicyKey) -> Quantity {
-        let Some(item) = self.item(key.item) else { return Quantity(0) };
-        let lot = self.lot_rule_in(key.plant, item);
-        let Some(location) = key.location else {
-            return self.policy_in(key.plant, item).replenishment(self.item_stock(key.plant, key.item), lot);
-        };
-        let policy = self.plants.policies.get(&key).copied().unwrap_or_default();
-        let lot = if policy.from.is_some() { LotRule::LotForLot } else { lot };
-        policy.replenishment(self.stock_in(&[location], key.item), lot)
     }
 
     /// Returns whether the plant `supplying` supplies an item to the plant of `location`.

@@ -98,7 +98,14 @@ mod tests {
         assert_eq!(promised(&shop), [(10, 7)]);
         // The delivery to Ann consumes only her order, not Bob's.
         let (location, asset, lot) = (SHELF, WHEEL, None);
-        shop.accept(Body::IssueStock(IssueStock { location, asset, quantity: Quantity(6), to: ANN, lot }));
+        shop.accept(Body::IssueStock(IssueStock {
+            location,
+            asset,
+            quantity: Quantity(6),
+            to: ANN,
+            lot,
+            order_line: None,
+        }));
         assert_eq!(promised(&shop), [(10, 6)]);
     }
 

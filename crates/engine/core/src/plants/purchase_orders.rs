@@ -41,7 +41,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
         }
         let mut slots = Vec::with_capacity(order.lines.len());
         for line in &order.lines {
-            let planned = self.check_order_line(order, line)?;
+            let planned = self.check_purchase_line(order, line)?;
             if planned.is_some() && slots.contains(&planned) {
                 return Err(Rejection::PurchaseOrdered);
             }
@@ -55,7 +55,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
     }
 
     /// Validates a line and returns the slot of the planned purchase that it orders, if any.
-    fn check_order_line(
+    fn check_purchase_line(
         &self,
         order: &PlacePurchaseOrder,
         line: &PurchaseOrderLine,
@@ -127,7 +127,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
         }
     }
 
-    fn put_ordered(&mut self, slot: Slot, purchase: Purchase, terms: PurchaseTerms) {
+    pub(super) fn put_ordered(&mut self, slot: Slot, purchase: Purchase, terms: PurchaseTerms) {
         self.put_purchase(slot, purchase);
         self.plants.purchases.terms.insert(slot, terms);
         self.touch(Table::PurchaseTerms, slot);
@@ -171,17 +171,18 @@ impl<P: PlantsHooks> LedgerOf<P> {
         }
         let returned = terms.returned.0.checked_add(return_command.quantity.0).map(Quantity);
         terms.returned = returned.filter(|&sum| fits(sum)).ok_or(Rejection::Overflow)?;
+        let accounts = [purchase.location, terms.supplier];
         self.move_goods(
             StockMoved {
-                kind: StockMoveKind::Return,
-                location: purchase.location,
-                from: purchase.location,
-                to: terms.supplier,
-                asset: purchase.item,
-                quantity: return_command.quantity,
-                counted: None,
                 lot: self.resolved_lot(return_command.lot, cx)?,
                 reason: Some(return_command.reason),
+                ..StockMoved::new(
+                    StockMoveKind::Return,
+                    purchase.location,
+                    accounts,
+                    purchase.item,
+                    return_command.quantity,
+                )
             },
             cx,
         )?;
@@ -207,7 +208,7 @@ impl Plants {
         if is_ordered { Err(Rejection::PurchaseOrdered) } else { Ok(()) }
     }
 
-    fn ordered_purchase(&self, id: PurchaseId) -> Result<(Slot, Purchase, PurchaseTerms), Rejection> {
+    pub(super) fn ordered_purchase(&self, id: PurchaseId) -> Result<(Slot, Purchase, PurchaseTerms), Rejection> {
         let slot = self.known_purchase(id)?;
         let purchases = &self.purchases;
         let terms = purchases.terms.get(&slot).ok_or(Rejection::PurchaseNotOrdered)?;

@@ -16,6 +16,7 @@ use crate::command::{BuyPurchase, ClosePurchase, LinkPurchase, NewOrder, OrderRe
 use crate::event::{EventBody, PurchaseClosed, PurchaseLinked, PurchasePlanned, PurchaseReceived};
 use crate::figures::Figure;
 use crate::rejection::Rejection;
+use crate::rules::Rule;
 use crate::state::Table;
 use crate::table::Slot;
 use crate::types::{AccountId, AssetId, CommandId, ExactPrice, MarketId, PurchaseId, Quantity, Side};
@@ -88,13 +89,20 @@ impl<P: PlantsHooks> LedgerOf<P> {
             let figures = [Figure::Requested(purchase.received.0.into()), Figure::Maximum(limit.cast_signed())];
             return Err(self.explain_for(Rejection::ReceiptAboveOrder, purchase.location, purchase.item, figures, cx));
         }
+        let mut receipts = None;
         if let Some(receipt) = receive.receipt {
             let (location, asset, quantity) = (purchase.location, purchase.item, receive.quantity);
             let (from, lot) = (receipt.from, receipt.lot);
             self.receive_purchased(&ReceiveStock { location, asset, quantity, from, lot }, cx)?;
+        } else if self.has(Rule::DocumentsRecorded) {
+            receipts = Some(self.receipts_to_assign(&purchase, receive, cx)?);
         }
 
-        self.put_received(slot, purchase, receive.quantity, cx);
+        self.put_received(
+            slot,
+            PurchaseReceived { purchase, quantity: receive.quantity, receipts, has_ended: false },
+            cx,
+        );
         Ok(())
     }
 
@@ -182,16 +190,17 @@ impl<P: PlantsHooks> LedgerOf<P> {
         }
         // No overflow: the received quantity is below the total, and a trade's quantity fits in 63 bits.
         purchase.received.0 += quantity.0;
-        self.put_received(slot, purchase, quantity, cx);
+        self.put_received(slot, PurchaseReceived { purchase, quantity, receipts: None, has_ended: false }, cx);
         true
     }
 
-    fn put_received(&mut self, slot: Slot, purchase: Purchase, quantity: Quantity, cx: &mut Context<'_>) {
-        self.put_purchase(slot, purchase);
-        if purchase.outstanding() == 0 && !self.plants.purchases.terms.contains_key(&slot) {
+    fn put_received(&mut self, slot: Slot, mut received: PurchaseReceived, cx: &mut Context<'_>) {
+        self.put_purchase(slot, received.purchase);
+        if received.purchase.outstanding() == 0 && !self.plants.purchases.terms.contains_key(&slot) {
             self.forget_purchase(slot);
+            received.has_ended = self.has(Rule::DocumentsRecorded);
         }
-        self.emit(EventBody::PurchaseReceived(Box::new(PurchaseReceived { purchase, quantity })), cx);
+        self.emit(EventBody::PurchaseReceived(Box::new(received)), cx);
     }
 
     fn forget_purchase(&mut self, slot: Slot) {
@@ -263,7 +272,13 @@ mod tests {
 
     fn receive(purchase: PurchaseId, quantity: u64, from: Option<crate::types::AccountId>) -> Body {
         let receipt = from.map(|from| PurchaseReceipt { from, lot: None });
-        Body::from(ReceivePurchase { purchase, quantity: Quantity(quantity), receipt })
+        Body::from(ReceivePurchase {
+            purchase,
+            quantity: Quantity(quantity),
+            receipt,
+            earlier_receipt: None,
+            refuse_ambiguous: false,
+        })
     }
 
     #[test]

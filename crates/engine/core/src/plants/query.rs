@@ -246,17 +246,6 @@ impl<P: PlantsHooks> LedgerOf<P> {
         !self.plant(plant).is_some_and(keeps) && self.is_stocked_anywhere(asset)
     }
 
-    /// Returns whether a plant's available plus on-order quantity of an item is at or below its reorder point. Returns
-    /// `false` if the reorder point is 0 (not set), or if only other plants stock the item.
-    #[must_use]
-    pub fn is_to_reorder(&self, plant: PlantId, item: &Item) -> bool {
-        let policy = self.policy_in(plant, item);
-        // Most items have no reorder point, so check that before reading their stock.
-        policy.reorder_point.0 > 0
-            && policy.is_low(self.item_stock(plant, item.asset))
-            && !self.is_stocked_elsewhere(plant, item.asset)
-    }
-
     /// Returns the open plans of all plants, ordered by id.
     pub fn plans(&self) -> impl DoubleEndedIterator<Item = &ProductionPlan> {
         let plans = &self.plants.plans;
@@ -383,7 +372,7 @@ mod tests {
         let list = |shop: &Shop| {
             shop.ledger
                 .items()
-                .filter(|item| shop.ledger.is_to_reorder(PLANT, item))
+                .filter(|item| shop.ledger.is_to_reorder(PLANT, item, crate::types::Day::of(shop.ledger.time())))
                 .map(|item| item.asset)
                 .collect::<Vec<_>>()
         };
@@ -403,7 +392,14 @@ mod tests {
         assert_eq!(short(&shop), [(WHEEL, 4)]);
         // The carts can be completed even though no materials were issued.
         let (good, scrap, loss) = (Quantity(6), Quantity(0), Quantity(0));
-        shop.accept(Body::CompleteWorkOrder(CompleteWorkOrder { work_order: id, good, scrap, loss, lot: None }));
+        shop.accept(Body::CompleteWorkOrder(CompleteWorkOrder {
+            work_order: id,
+            good,
+            scrap,
+            loss,
+            lot: None,
+            missing_issues: None,
+        }));
         assert_eq!(short(&shop), []);
     }
 

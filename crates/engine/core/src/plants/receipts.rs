@@ -11,7 +11,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
     /// Executes a receipt, and emits a `ReceiptTermsSet` event with its terms. Valuation reads the price and the
     /// original delivery from that event.
     pub(crate) fn receive_goods(&mut self, receive: &ReceiveGoods, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let ReceiptTerms { expires, price, allow_excess, delivery } = receive.terms;
+        let ReceiptTerms { expires, price, allow_excess, delivery, reopen_demand } = receive.terms;
         let (asset, quantity, lot) = match &receive.receipt {
             Receipt::Stock(stock) => (stock.asset, stock.quantity, stock.lot),
             Receipt::Purchase(it) => {
@@ -31,7 +31,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
             self.check_receipt_expiry(asset, lot, day, cx)?;
         }
         match (&receive.receipt, delivery) {
-            (Receipt::Stock(stock), Some(delivery)) => self.receive_return(stock, delivery, cx)?,
+            (Receipt::Stock(stock), Some(delivery)) => self.receive_return(stock, delivery, reopen_demand, cx)?,
             // Goods with a price were bought.
             (Receipt::Stock(stock), None) if price.is_some() => {
                 self.receive_purchased(stock, cx)?;

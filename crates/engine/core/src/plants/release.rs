@@ -343,7 +343,14 @@ mod tests {
         let done: Vec<i64> = (0..5)
             .map(|_| {
                 let (good, nothing) = (Quantity(1), Quantity(0));
-                let complete = CompleteWorkOrder { work_order: id, good, scrap: nothing, loss: nothing, lot: None };
+                let complete = CompleteWorkOrder {
+                    work_order: id,
+                    good,
+                    scrap: nothing,
+                    loss: nothing,
+                    lot: None,
+                    missing_issues: None,
+                };
                 shop.accept(Body::CompleteWorkOrder(complete));
                 shop.balance(SHELF, DUST).0
             })
@@ -367,7 +374,8 @@ mod tests {
         shop.accept(Body::DefineBom(Box::new(bom(BOX, vec![line(CART, 1)]))));
         let id = shop.release(CreateWorkOrder { product: BOX, ..cart(2) });
         let (good, nothing) = (Quantity(2), Quantity(0));
-        let complete = CompleteWorkOrder { work_order: id, good, scrap: nothing, loss: nothing, lot: None };
+        let complete =
+            CompleteWorkOrder { work_order: id, good, scrap: nothing, loss: nothing, lot: None, missing_issues: None };
         shop.accept(Body::CompleteWorkOrder(complete));
         assert_eq!((shop.balance(SHELF, BOX).0, shop.balance(WORKS, BOX).0), (4, -4));
     }

@@ -110,6 +110,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
         &mut self,
         receipt: &ReceiveStock,
         event: Sequence,
+        reopen_demand: bool,
         cx: &mut Context<'_>,
     ) -> Result<(), Rejection> {
         self.check_delivery(receipt, event)?;
@@ -122,8 +123,20 @@ impl<P: PlantsHooks> LedgerOf<P> {
         } else {
             Vec::new()
         };
+        let (lines, is_mixed) =
+            if reopen_demand { self.lines_of_return(receipt, event, cx)? } else { Default::default() };
+        let movement = self.next_sequence();
         self.receive_returned(receipt, &lots, cx)?;
         self.remember_return(receipt, &delivery, cx);
+        for part in lots.iter().filter(|_| self.has(Rule::DocumentsRecorded)).collect::<Vec<_>>() {
+            let part = ReceiveStock { lot: Some(part.number), quantity: Quantity(part.quantity), ..*receipt };
+            self.note_return(&part, event);
+        }
+        // A reversal takes the last units, whose lines this return has reopened.
+        if is_mixed && !delivery.is_issue {
+            self.plants.values.forbid_undo(event);
+        }
+        self.undo_lines(&lines, movement, cx);
         Ok(())
     }
 
@@ -205,8 +218,8 @@ impl<P: PlantsHooks> LedgerOf<P> {
                 self.limit_undo(delivery.event);
             }
         }
+        self.note_return(receipt, delivery.event);
         let values = &mut self.plants.values;
-        values.note_return(receipt, delivery.event);
         if let Some(payment) = delivery.repeats {
             // A payment that is archived cannot be marked, but its goods may still return.
             _ = cx.history().read_changes(Original::Transaction(payment), cx.effects, |record| {

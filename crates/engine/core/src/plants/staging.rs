@@ -45,17 +45,13 @@ impl<P: PlantsHooks> LedgerOf<P> {
             // The earlier parts may come from the same books.
             if part > 0 && check_outflow(from, found + part).is_ok() {
                 found += part;
-                staged.push(StockMoved {
-                    kind: StockMoveKind::Move,
-                    location: from,
+                staged.push(StockMoved::new(
+                    StockMoveKind::Move,
                     from,
-                    to,
-                    asset: component,
-                    quantity: Quantity(part.unsigned_abs()),
-                    counted: None,
-                    lot: None,
-                    reason: None,
-                });
+                    [from, to],
+                    component,
+                    Quantity(part.unsigned_abs()),
+                ));
             }
         }
         staged

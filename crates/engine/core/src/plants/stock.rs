@@ -28,10 +28,8 @@ impl<P: PlantsHooks> LedgerOf<P> {
     ) -> Result<(), Rejection> {
         let ReceiveStock { location, asset, quantity, from, lot } = *receive;
         self.plant_of(location)?;
-        let kind = StockMoveKind::Receipt;
-        let reason = None;
-        let (to, counted) = (location, None);
-        let moved = StockMoved { kind, location, from, to, asset, quantity, counted, lot, reason };
+        let moved =
+            StockMoved { lot, ..StockMoved::new(StockMoveKind::Receipt, location, [from, location], asset, quantity) };
         self.check_move(&moved, cx)?;
         self.check_recorded_lots(from, asset, lots, false, cx)?;
         self.queue_recorded_lots(from, asset, lots);
@@ -49,43 +47,44 @@ impl<P: PlantsHooks> LedgerOf<P> {
     }
 
     pub(crate) fn issue_stock(&mut self, issue: &IssueStock, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let IssueStock { location, asset, quantity, to, lot } = *issue;
+        let IssueStock { location, asset, quantity, to, lot, order_line } = *issue;
         self.plant_of(location)?;
-        let kind = StockMoveKind::Issue;
-        let reason = None;
-        let (from, counted) = (location, None);
-        self.move_goods(StockMoved { kind, location, from, to, asset, quantity, counted, lot, reason }, cx)
+        order_line.map_or(Ok(()), |named| self.check_order_line(issue, named, cx))?;
+        let moved = StockMoved::new(StockMoveKind::Issue, location, [location, to], asset, quantity);
+        self.move_goods(StockMoved { lot, order_line, ..moved }, cx)
     }
 
     pub(crate) fn scrap_stock(&mut self, scrap: &ScrapStock, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let ScrapStock { location, asset, quantity, lot, reason } = *scrap;
         let to = self.plant_of(location)?.scrap;
-        let (kind, reason) = (StockMoveKind::Scrap, Some(reason));
-        let (from, counted) = (location, None);
-        self.move_goods(StockMoved { kind, location, from, to, asset, quantity, counted, lot, reason }, cx)
+        let moved = StockMoved::new(StockMoveKind::Scrap, location, [location, to], asset, quantity);
+        self.move_goods(StockMoved { lot, reason: Some(reason), ..moved }, cx)
     }
 
     pub(crate) fn move_stock(&mut self, moved: &MoveStock, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let MoveStock { from, to, asset, quantity, lot } = *moved;
         self.plant_of(from)?;
         self.plant_of(to)?;
-        let (kind, reason) = (StockMoveKind::Move, None);
-        let (location, counted) = (from, None);
-        self.move_goods(StockMoved { kind, location, from, to, asset, quantity, counted, lot, reason }, cx)
+        self.move_goods(
+            StockMoved { lot, ..StockMoved::new(StockMoveKind::Move, from, [from, to], asset, quantity) },
+            cx,
+        )
     }
 
     pub(crate) fn adjust_stock(&mut self, adjust: &AdjustStock, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let AdjustStock { location, asset, difference, lot, reason } = *adjust;
+        let AdjustStock { location, asset, difference, lot, reason, require_lot } = *adjust;
         let kind = StockMoveKind::Adjustment;
         let moved = self.difference(kind, (location, asset), difference.0.into(), None, (lot, reason))?;
+        self.check_lot_named(asset, lot, require_lot, cx)?;
         self.post_difference(moved, cx)
     }
 
     pub(crate) fn count_stock(&mut self, count: &CountStock, cx: &mut Context<'_>) -> Result<(), Rejection> {
-        let CountStock { location, asset, counted, lot, reason } = *count;
+        let CountStock { location, asset, counted, lot, reason, require_lot } = *count;
         self.plant_of(location)?;
         self.books.known_asset(asset)?;
         self.plants.check_tracked(asset, lot)?;
+        self.check_lot_named(asset, lot, require_lot, cx)?;
         let in_stock = self.on_hand(location, asset, lot);
         let found = i64::try_from(counted.0).map_err(|_| Rejection::Overflow)?;
         let difference = i128::from(found) - i128::from(in_stock);
@@ -98,6 +97,19 @@ impl<P: PlantsHooks> LedgerOf<P> {
         self.post_difference(moved, cx)
     }
 
+    fn check_lot_named(
+        &self,
+        asset: AssetId,
+        lot: Option<Code>,
+        is_required: bool,
+        cx: &Context<'_>,
+    ) -> Result<(), Rejection> {
+        if is_required && lot.is_none() && self.plants.is_tracked(asset) {
+            return Err(self.explain_lot(Rejection::LotRequired, asset, None, cx));
+        }
+        Ok(())
+    }
+
     /// Posts a count or an adjustment. If the location has blocked stock of the item, a surplus may belong to a blocked
     /// lot, so it is quarantined unless the command specifies its lot.
     fn post_difference(&mut self, moved: StockMoved, cx: &mut Context<'_>) -> Result<(), Rejection> {
@@ -107,7 +119,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
     }
 
     /// Returns an account's posted quantity of an asset, or of one of its lots.
-    fn on_hand(&self, account: AccountId, asset: AssetId, lot: Option<Code>) -> i64 {
+    pub(super) fn on_hand(&self, account: AccountId, asset: AssetId, lot: Option<Code>) -> i64 {
         let Some(balance) = self.books.balances().entries.slot((account, asset)) else {
             return 0;
         };
@@ -132,7 +144,12 @@ impl<P: PlantsHooks> LedgerOf<P> {
         let adjustment = self.plant_of(location)?.adjustment;
         let (from, to) = if difference > 0 { (adjustment, location) } else { (location, adjustment) };
         let quantity = u64::try_from(difference.unsigned_abs()).map(Quantity).map_err(|_| Rejection::Overflow)?;
-        Ok(StockMoved { kind, location, from, to, asset, quantity, counted, lot, reason: Some(reason) })
+        Ok(StockMoved {
+            counted,
+            lot,
+            reason: Some(reason),
+            ..StockMoved::new(kind, location, [from, to], asset, quantity)
+        })
     }
 
     /// Rejects taking more than an account may spend. Expired or quarantined stock counts only if `blocked` is set,
@@ -245,7 +262,7 @@ mod tests {
 
     fn count(asset: AssetId, counted: u64, lot: Option<&str>) -> Body {
         let (counted, lot, reason) = (Quantity(counted), lot.map(code), code("YEAR-END"));
-        Body::CountStock(CountStock { location: SHELF, asset, counted, lot, reason })
+        Body::CountStock(CountStock { location: SHELF, asset, counted, lot, reason, require_lot: false })
     }
 
     fn lots(shop: &Shop, account: AccountId) -> Vec<(String, u64)> {
@@ -277,7 +294,7 @@ mod tests {
             shop.accept(receive(GLUE, quantity, Some(lot)));
         }
         let (asset, quantity, to) = (GLUE, Quantity(7), ANN);
-        shop.accept(Body::IssueStock(IssueStock { location: SHELF, asset, quantity, to, lot: None }));
+        shop.accept(Body::IssueStock(IssueStock { location: SHELF, asset, quantity, to, lot: None, order_line: None }));
         assert_eq!(lots(&shop, SHELF), named(&[("B", 3), ("C", 5)]));
         assert_eq!(lots(&shop, ANN), named(&[("A", 5), ("B", 2)]));
         let moved = |quantity, lot| {
@@ -420,7 +437,9 @@ mod tests {
         let mut shop = Shop::new();
         shop.accept(receive(WHEEL, 10, None));
         let (asset, quantity, lot) = (WHEEL, Quantity(1), None);
-        let issue = |location, quantity, to| Body::IssueStock(IssueStock { location, asset, quantity, to, lot });
+        let issue = |location, quantity, to| {
+            Body::IssueStock(IssueStock { location, asset, quantity, to, lot, order_line: None })
+        };
         let scrap = |location| Body::ScrapStock(ScrapStock { location, asset, quantity, lot, reason: code("BROKEN") });
         for (body, reason) in [
             (issue(ANN, quantity, SHELF), Rejection::NotALocation),
@@ -438,7 +457,14 @@ mod tests {
         shop.accept(issue(SHELF, Quantity(3), ANN));
         shop.accept(scrap(SHELF));
         let (difference, reason) = (Amount(-2), code("LOST"));
-        shop.accept(Body::AdjustStock(AdjustStock { location: SHELF, asset, difference, lot, reason }));
+        shop.accept(Body::AdjustStock(AdjustStock {
+            location: SHELF,
+            asset,
+            difference,
+            lot,
+            reason,
+            require_lot: false,
+        }));
         assert_eq!((shop.balance(SHELF, WHEEL), shop.balance(ANN, WHEEL)), ((4, 0), (3, 0)));
         assert_eq!((shop.balance(ANN, BOLT).0, USD), (FUNDS, USD));
     }

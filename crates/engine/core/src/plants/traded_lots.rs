@@ -24,6 +24,12 @@ pub struct ReturnedLots {
 }
 
 impl<P: PlantsHooks> LedgerOf<P> {
+    /// Returns the last correction of a trade, unless it has none or that is archived.
+    pub(super) fn latest_correction(&self, original: Sequence, cx: &Context<'_>) -> Option<SettledTrade> {
+        let versions = std::iter::successors(Some(original), |id| self.trade_cancellation(*id)?.1);
+        cx.history().trade(versions.skip(1).last()?, cx.effects).ok()?
+    }
+
     /// Returns the lots that a trade has delivered after all its corrections, in order. Returns `None` if it has none.
     pub(super) fn lots_of_corrected_trade(
         &self,
@@ -31,8 +37,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
         (account, asset): (AccountId, AssetId),
         cx: &Context<'_>,
     ) -> Option<Vec<LotPortion>> {
-        let versions = std::iter::successors(Some(original), |id| self.trade_cancellation(*id)?.1);
-        let trade = cx.history().trade(versions.skip(1).last()?, cx.effects).ok()??;
+        let trade = self.latest_correction(original, cx)?;
         let is_own = |lot: &LotMove| (lot.to, lot.asset) == (account, asset);
         self.market(trade.terms.market).filter(|market| market.base == asset)?;
         let mut lots = goods_of(&trade, trade.terms.quantity.0, is_own, cx.history(), cx.effects).ok()?;

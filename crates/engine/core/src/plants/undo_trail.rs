@@ -6,6 +6,7 @@
 
 use std::ops::Range;
 
+use super::filled_lines::UndoneLines;
 use super::hooks::PlantsHooks;
 use super::lots::LotPortion;
 use super::undone_demand::undone_delivery;
@@ -25,7 +26,9 @@ pub(crate) struct UndoTrail {
     missing: Range<u64>,
     /// The units' lots, last moved first. Empty if the asset is not lot-tracked.
     pub lots: Vec<LotPortion>,
-    /// The delivery that the units may belong to, and whether the undo delivers them again.
+    /// The demand lines that the units changed, last moved first.
+    pub lines: Vec<UndoneLines>,
+    /// The delivery at feature level 4 that the units may belong to, and whether the undo delivers them again.
     pub delivery: Option<(UndoneDelivery, bool)>,
     /// The event that moved the units, if they all moved in one.
     pub source: Option<UndoneEvent>,
@@ -70,6 +73,8 @@ impl UndoTrail {
             is_delivery = is_valued_delivery(record, posting.asset);
             self.costs.extend(recorded_costs(record, event, posting.asset, units.into()));
             self.delivery = undone_delivery(record, event, self.missing.clone());
+            let own = self.missing.start.saturating_sub(moved.start)..self.missing.end.min(moved.end) - moved.start;
+            self.lines.extend(UndoneLines::of(record, event, posting.asset, moved.end - moved.start, own));
         }
         let mut end = moved.end;
         for lot in record.lot_moves(event).iter().rev().filter(|lot| is_own(lot)) {

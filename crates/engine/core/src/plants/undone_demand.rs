@@ -1,4 +1,4 @@
-//! The demand that a reversal or a cancelled or corrected trade changes.
+//! The demand that a reversal or a cancelled or corrected trade changes, if its original is from feature level 4.
 //!
 //! An undo takes its units out of the receiver's [allocations](super::allocations). Undoing a reversal, or correcting a
 //! reduced trade back, [puts them back](super::reallocation).
@@ -163,7 +163,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
         for (movement, change) in changes {
             let (quantity, lines) = self.change_demand(movement, change, &mut consumed);
             let undone = (quantity.0 > 0).then_some(UndoneDelivery { source: change.shipment.source, quantity });
-            self.emit_demand(change.delivers, DemandDelivered { lines, movement, undone }, cx);
+            self.emit_demand(change.delivers, DemandDelivered { lines, movement, undone, ..Default::default() }, cx);
         }
     }
 
@@ -177,8 +177,12 @@ impl<P: PlantsHooks> LedgerOf<P> {
         let mut consumed = Consumed::new();
         for (movement, delivers) in [(cancellation, false)].into_iter().chain(correction.map(|event| (event, true))) {
             let own = changes.iter().filter(|change| change.delivers == delivers);
+            let shipments: Vec<_> = own.clone().map(|change| change.shipment).collect();
+            if delivers && self.are_final(&shipments) {
+                return self.fill_lines(&shipments, None, movement, cx);
+            }
             let lines: Vec<_> = own.flat_map(|change| self.change_demand(movement, *change, &mut consumed).1).collect();
-            self.emit_demand(delivers, DemandDelivered { lines, movement, undone: None }, cx);
+            self.emit_demand(delivers, DemandDelivered { lines, movement, ..Default::default() }, cx);
         }
     }
 

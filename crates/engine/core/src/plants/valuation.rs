@@ -11,15 +11,19 @@
 //! | [`trades`] | Trades, and their cancellations and corrections |
 //! | [`orders`] | Work in progress |
 //! | [`late_cost`] | Prices that become known after the goods have moved on |
+//! | [`prices`] | Corrections of the price of a receipt |
+//! | [`cancellation`] | Cancelled stock movements |
 //! | [`opening`] | Stock that existed before its valuation began |
 
 mod arithmetic;
+mod cancellation;
 mod late_cost;
 mod layers;
 mod movements;
 mod opening;
 mod orders;
 mod outputs;
+mod prices;
 mod recorded;
 mod returns;
 mod state;
@@ -133,6 +137,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
         }
         debug_assert!(self.plants.values.repriced_items.is_empty(), "an event lists the shares of each late price");
         debug_assert!(self.plants.values.matched.is_empty(), "a return changes the stock");
+        debug_assert!(self.plants.values.taken.is_empty(), "a return changes the stock");
         // A linked chain stores its values once all of its commands have succeeded. Other commands mostly change the same
         // totals, so their proposal stores those once.
         let is_stored_later = self.undo.is_active() || cx.history.is_some() && self.has(Rule::ValueInBooks);
@@ -163,7 +168,8 @@ impl<P: PlantsHooks> LedgerOf<P> {
                 }
                 // The goods came with an earlier event of this record: a stock movement, or a trade of a linked order.
                 EventBody::PurchaseReceived(received) => self.plants.claim_trade(record, sequence, received),
-                EventBody::PurchaseClosed(closed) => self.plants.values.purchases.remove(closed.purchase.id),
+                EventBody::PurchaseClosed(closed) => self.close_receipts(&closed.purchase),
+                EventBody::PriceCorrected(corrected) => self.value_price_correction(corrected, journal),
                 EventBody::PlantDefined(plant) => self.open_plant(plant.plant),
                 EventBody::ItemDefined(item) => self.open_item(item.asset),
                 _ => self.value_transfer(record, sequence, body, postings, reversed, journal),
@@ -177,7 +183,8 @@ impl<P: PlantsHooks> LedgerOf<P> {
         for changes in changes.chunk_by(|one, next| one.plant == next.plant).flat_map(|it| it.chunks(CHANGES_MAX)) {
             let returned = std::mem::take(&mut self.plants.values.matched);
             let repriced = std::mem::take(&mut self.plants.values.repriced_items);
-            self.emit(EventBody::StockValued(StockValued { changes: changes.to_vec(), returned, repriced }), cx);
+            let taken = std::mem::take(&mut self.plants.values.taken);
+            self.emit(EventBody::StockValued(StockValued { changes: changes.to_vec(), returned, repriced, taken }), cx);
         }
     }
 }

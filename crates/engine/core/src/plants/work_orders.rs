@@ -296,8 +296,8 @@ impl<P: PlantsHooks> LedgerOf<P> {
         if of.id == plant { Ok(()) } else { Err(Rejection::NotALocation) }
     }
 
-    /// Changes an order's state. This also works for frozen accounts, because a state change never moves or reserves
-    /// stock and at most frees reservations.
+    /// Changes an order's state. This also works for frozen accounts, unless the command returns materials,
+    /// because a state change itself only frees reservations.
     pub(crate) fn set_work_order(&mut self, set: &SetWorkOrder, cx: &mut Context<'_>) -> Result<(), Rejection> {
         let slot = self.find_work_order(set.work_order)?;
         let order = &self.plants.work_orders.entries[slot].order;
@@ -322,6 +322,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
 
         let ends = matches!(next, WorkOrderState::Closed | WorkOrderState::Cancelled);
         if ends {
+            set.unused_materials.map_or(Ok(()), |choice| self.settle_unused_materials(slot, choice, cx))?;
             self.release_materials(slot, cx);
         }
         let mut order = self.plants.work_orders.entries[slot].order;
@@ -422,7 +423,7 @@ mod tests {
     use crate::types::{AccountState, BomVersion, Day};
 
     fn set(work_order: WorkOrderId, change: WorkOrderChange) -> Body {
-        Body::SetWorkOrder(SetWorkOrder { work_order, change })
+        Body::SetWorkOrder(SetWorkOrder { work_order, change, unused_materials: None })
     }
 
     #[test]

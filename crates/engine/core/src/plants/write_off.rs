@@ -134,7 +134,7 @@ mod tests {
 
     fn count(counted: u64) -> Body {
         let (location, asset, counted, lot) = (SHELF, WHEEL, Quantity(counted), None);
-        Body::CountStock(CountStock { location, asset, counted, lot, reason: code("STOCKTAKE") })
+        Body::CountStock(CountStock { location, asset, counted, lot, reason: code("STOCKTAKE"), require_lot: false })
     }
 
     fn scrap(quantity: u64) -> Body {
@@ -160,7 +160,7 @@ mod tests {
         assert_eq!((shop.balance(SHELF, WHEEL), short(&shop)), ((10, 10), vec![8, 2]));
         let (difference, reason) = (Amount(-1), code("LOST"));
         let (location, asset, lot) = (SHELF, WHEEL, None);
-        shop.accept(Body::AdjustStock(AdjustStock { location, asset, difference, lot, reason }));
+        shop.accept(Body::AdjustStock(AdjustStock { location, asset, difference, lot, reason, require_lot: false }));
         assert_eq!(short(&shop), [8, 3]);
         // When a later count finds the stock again, the lost reservation is not restored until the work order is
         // released again.

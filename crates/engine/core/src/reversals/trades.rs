@@ -15,6 +15,7 @@ impl<P: VenueHooks + PlantsHooks> LedgerOf<P> {
         let mut revised = self.revised_trade(cancel, cx)?;
         let read_version = |version| cx.history().trade(version, cx.effects);
         let demand = self.demand_of_trade(&revised.trade, revised.corrected.as_ref(), read_version)?;
+        let lines = self.lines_of_trade(&revised.trade, revised.corrected.as_ref(), cx)?;
         let movements = self.revision_movements(&mut revised, cx)?;
         let returned = self.lots_of_reversal(&revised.trade, &movements.reversal, cx)?;
         let overdrawn = self.check_affordable(&movements, cancel.allow_overdraft, cx)?;
@@ -25,6 +26,7 @@ impl<P: VenueHooks + PlantsHooks> LedgerOf<P> {
 
         returned.iter().for_each(|it| self.queue_recorded_lots(it.account, it.asset, &it.lots));
         let events = self.apply_revision(revised, movements, overdrawn, cx);
+        self.undo_lines(&lines, events.0, cx);
         self.revise_demand(&demand, events, cx);
         Ok(())
     }

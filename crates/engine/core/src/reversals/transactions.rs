@@ -39,12 +39,13 @@ impl<P: VenueHooks + PlantsHooks> LedgerOf<P> {
         let taken: Vec<_> =
             taken.map(|leg| leg.after_reversal(amount_to_reverse(reverse, leg).min(leg.reversible()))).collect();
         self.check_reversal_date(&taken, date, latest, cx)?;
-        let restored = self.restored_legs(id, reverse, &legs, (latest, date), cx)?;
+        let restored = self.restored_legs(id, reverse, (&legs, &trails), (latest, date), cx)?;
         let demand: Vec<_> =
             legs.iter().zip(&trails).map(|(leg, trail)| self.demand_of_leg(reverse, leg, trail)).collect();
         self.check_undone_demand(demand.iter().flatten())?;
         let mut overdrawn = Vec::new();
         let mut undone_demand = Vec::new();
+        let mut undone_lines = Vec::new();
         let reversed = self.atomically(legs.len(), STEPS_MAX, cx, |ledger, index, cx| {
             let (LegChanged { leg, debit, credit, asset, .. }, amount) =
                 (legs[index].latest, amount_to_reverse(reverse, legs[index]));
@@ -64,7 +65,7 @@ impl<P: VenueHooks + PlantsHooks> LedgerOf<P> {
             }
             let route = ledger.route(credit, debit, asset, reverse.force)?;
             ledger.check_no_earlier_return((credit, asset), &trails[index].lots, cx)?;
-            let in_deficit = ledger.runs_deficit(route, amount, cx);
+            let in_deficit = ledger.runs_deficit(route.debtor, route.asset, amount, cx);
             overdrawn.extend(in_deficit.then_some(BalanceKey { account: credit, asset }));
             match ledger.check_funds_of_undo(route, amount, &trails[index], in_deficit, cx) {
                 Err(failure) if reverse.force => {
@@ -78,6 +79,7 @@ impl<P: VenueHooks + PlantsHooks> LedgerOf<P> {
             let balances = [route.debtor, route.creditor].map(|owner| ledger.balance_slot(owner, route.asset));
             ledger.post_undo(balances, amount.0, &trails[index], cx);
             undone_demand.extend(demand[index].map(|change| (ledger.next_sequence(), change)));
+            undone_lines.extend(Some((ledger.next_sequence(), &trails[index].lines)).filter(|it| !it.1.is_empty()));
             ledger.emit(EventBody::LegChanged(LegChanged { in_deficit, ..event }), cx);
             Ok(())
         });
@@ -89,6 +91,7 @@ impl<P: VenueHooks + PlantsHooks> LedgerOf<P> {
         self.emit_reversed(&restored, &restored, cx);
         self.emit_reversed(&legs.iter().map(|leg| **leg).collect::<Vec<_>>(), &raised.collect::<Vec<_>>(), cx);
         self.reverse_demand(undone_demand, cx);
+        undone_lines.into_iter().for_each(|(movement, lines)| self.undo_lines(lines, movement, cx));
         Ok(())
     }
 
@@ -124,7 +127,7 @@ impl<P: VenueHooks + PlantsHooks> LedgerOf<P> {
         &self,
         id: CommandId,
         undo: &ReverseTransaction,
-        legs: &[&LegTotals],
+        (legs, trails): (&[&LegTotals], &[UndoTrail]),
         (refunded_on, undone_on): (Option<Day>, Day),
         cx: &Context<'_>,
     ) -> Result<Vec<LegTotals>, Rejection> {
@@ -144,14 +147,17 @@ impl<P: VenueHooks + PlantsHooks> LedgerOf<P> {
         let entered =
             cx.history().entered(Original::Transaction(undo.original), cx.effects).expect("the refund has legs");
         let mut restored = Vec::new();
-        for ((now, after_refund), refund) in now.legs().iter().zip(after_refund.legs()).zip(legs).rev() {
+        for ((now, after_refund), (refund, trail)) in
+            now.legs().iter().zip(after_refund.legs()).zip(legs.iter().zip(trails)).rev()
+        {
             let amount = amount_to_reverse(undo, refund).min(refund.reversible());
-            // A payment's total identifies the refunded lots only if they are its last ones.
+            // A payment's total identifies the refunded lots and demand lines only if they are its last ones.
             let is_last = now.reversed.0 == after_refund.reversed.0 - refund.reversed.0;
             // A later capture of an item has reused the numbers of the refunded units.
             let is_renumbered = now.reversed.0 - amount.0 < self.books.refunded_at_last_capture(&now.latest).0
                 || amount > Amount(0) && self.has_capture_after_old_refund(&now.latest, entered, cx)?;
-            if amount > Amount(0) && (is_renumbered || !is_last && self.moves_lots(refund)) {
+            let are_distinct = self.moves_lots(refund) || trail.lines.iter().any(|it| it.undoes_part);
+            if amount > Amount(0) && (is_renumbered || !is_last && are_distinct) {
                 // The payment's total cannot name the restored units, so the refund goes on counting, as a transfer's does.
                 return if self.has(Rule::NarrowGuards) { Ok(Vec::new()) } else { Err(Rejection::LaterReversalStands) };
             }

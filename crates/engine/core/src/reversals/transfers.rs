@@ -58,6 +58,7 @@ impl<P: VenueHooks + PlantsHooks> LedgerOf<P> {
         let left = Reversible { amount: Amount(found.amount.0 - back.amount.0), ..found };
         self.emit(EventBody::TransferReversed(Box::new(TransferReversed { original, left })), cx);
         self.reverse_demand(demand.map(|change| (movement, change)), cx);
+        self.undo_lines(&trail.lines, movement, cx);
         Ok(())
     }
 
@@ -100,7 +101,7 @@ impl<P: VenueHooks + PlantsHooks> LedgerOf<P> {
     ) -> Result<(), Rejection> {
         let amount = back.amount.0;
         let route = self.route_of(back)?;
-        let in_deficit = self.runs_deficit(route, back.amount, cx);
+        let in_deficit = self.runs_deficit(route.debtor, route.asset, back.amount, cx);
         self.check_funds_of_undo(route, back.amount, trail, in_deficit, cx)?;
         self.check_inflow(back.credit, back.asset, amount.into(), Inflow::HoldOrReversal, cx)?;
         self.apply_transfer(id, back, route, cx, |ledger, balances, cx| ledger.post_undo(balances, amount, trail, cx))?;

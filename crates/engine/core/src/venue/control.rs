@@ -152,6 +152,10 @@ impl ControlState {
 }
 
 impl<P: VenueHooks> LedgerOf<P> {
+    pub(crate) fn auction_seed(&self, market: MarketId) -> u64 {
+        self.venue.markets.find(market).map_or(0, |entry| entry.control.state.seed)
+    }
+
     /// Returns the rules for the end of a market's auctions.
     #[must_use]
     pub fn auction_rules(&self, market: MarketId) -> AuctionRules {

@@ -215,9 +215,18 @@ fn reprices_delivery(it: &ValueChange) -> bool {
 fn bodies(record: &Record) -> Vec<EventBody> {
     let mut bodies: Vec<EventBody> = record.events.iter().map(|event| event.body.clone()).collect();
     for body in &mut bodies {
-        if let EventBody::StockValued(valued) = body {
-            valued.returned.clear();
-            valued.repriced.clear();
+        match body {
+            EventBody::StockValued(valued) => {
+                valued.returned.clear();
+                valued.repriced.clear();
+                valued.taken.clear();
+            }
+            EventBody::LotsMoved(lots) => lots.ages.clear(),
+            EventBody::DemandDelivered(it) | EventBody::DemandRestored(it) => {
+                (it.is_final, it.is_part) = (false, false)
+            }
+            EventBody::PurchaseReceived(it) => (it.receipts, it.has_ended) = (None, false),
+            _ => {}
         }
     }
     bodies
@@ -338,6 +347,7 @@ fn core_matches_reference_model() {
     // Also rare: a delivery against a firmed plan, and a write-off of reserved stock.
     total.demand(100, ["DemandDelivered", "ReservationLost"]);
     total.demand(20, ["OrderCancelled GoodsGone"]);
+    total.demand(5, ["Rejected MATERIALS_NOT_ISSUED", "Rejected MATERIALS_UNUSED", "Rejected NOT_THE_ORDER_LINE"]);
 }
 
 #[test]
@@ -423,6 +433,8 @@ fn venue_matches_reference_model() {
     let rejections = rejections.filter(|it| !of_accounting.contains(*it));
     // This one requires hundreds of deliveries; see undone-delivery-limit.txt.
     let rejections = rejections.filter(|it| **it != Rejection::DemandRefilled);
+    // `documents` and the transcripts demand those of stock movements.
+    let rejections = rejections.filter(|it| !(Rejection::UnknownMovement..=Rejection::NotTheOrderLine).contains(*it));
     let names: Vec<String> = rejections.map(|reason| format!("Rejected {reason}")).collect();
     total.demand(
         3,

@@ -7,6 +7,7 @@ mod access;
 mod against_model;
 mod archive;
 mod blocked_lots;
+mod documents;
 mod figures;
 mod golden;
 mod holds;

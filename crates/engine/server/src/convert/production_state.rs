@@ -108,6 +108,7 @@ pub fn stock_level(
         locations: balances.iter().map(|(balance, blocked)| location_stock(balance, *blocked)).collect(),
         blocked: sum(stock.blocked)?,
         to_replenish: 0,
+        late_on_order: 0,
     })
 }
 

@@ -37,6 +37,12 @@ pub(super) fn commands() -> Vec<Body> {
             change: Some(pb::revalue_stock::Change::AddedValue(-5)),
             reason: reason(),
         }),
+        Body::CorrectPrice(pb::CorrectPrice {
+            goods: Some(pb::correct_price::Goods::ReceiptSequence(40)),
+            price: Some(price),
+            reason: reason(),
+        }),
+        Body::CancelMovement(pb::CancelMovement { movement_sequence: 40, reason: reason() }),
         Body::CarryOverValue(pb::CarryOverValue { plant_id: 1, item_id: 2, value: 500 }),
     ]
 }

@@ -34,6 +34,7 @@ impl SourceId {
         match event {
             EventBody::PurchaseReceived(it) => Some(Self::Purchase(it.purchase.id)),
             EventBody::PurchaseReturned(it) => Some(Self::Purchase(it.purchase.id)),
+            EventBody::PurchaseRestored(it) => Some(Self::Purchase(it.purchase.id)),
             EventBody::WorkOrderCompleted(it) => Some(Self::WorkOrder(it.order.id)),
             EventBody::CompletionUndone(it) => Some(Self::WorkOrder(it.order.id)),
             _ => None,

@@ -4,7 +4,7 @@
 //! so a result for that id means that the operation has ended. Each transaction requires the version that the equity account
 //! had before the balances were read, plus the attempt's own postings. Concurrent attempts therefore close nothing twice.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use tonic::{Request, Status};
 
@@ -36,6 +36,7 @@ async fn close(operation: Operation, request: CloseIncomeRequest) -> Result<Clos
     {
         return Ok(CloseIncomeResponse { result: Some(repeated(attempt)) });
     }
+    check_states(&operation, &request, &transactions.iter().flat_map(|it| &it.legs).collect::<Vec<_>>()).await?;
     let Some(last) = transactions.pop() else { return Ok(CloseIncomeResponse { result: None }) };
     for transaction in transactions {
         let result = operation.execute(random_id(), Body::Transaction(transaction)).await?;
@@ -45,6 +46,21 @@ async fn close(operation: Operation, request: CloseIncomeRequest) -> Result<Clos
     }
     let result = operation.execute_strictly(request.id, Body::Transaction(last)).await?;
     Ok(CloseIncomeResponse { result: Some(result) })
+}
+
+/// Names an account that cannot be closed to equity. The ledger would only report the number of its leg.
+async fn check_states(operation: &Operation, request: &CloseIncomeRequest, legs: &[&pb::Leg]) -> Result<(), Status> {
+    let accounts: BTreeSet<u64> = legs.iter().flat_map(|leg| [leg.debit_account_id, leg.credit_account_id]).collect();
+    for account_id in accounts {
+        let account = operation.get_account(pb::GetAccountRequest { account_id, consistency: None }).await?.account;
+        if let Some(pb::Account { name, .. }) = account.filter(|it| it.state() == pb::AccountState::Closed) {
+            let date = &request.through_date;
+            let message =
+                format!("includes {name}, which has a balance on {date} and has been closed: use narrower prefixes");
+            return Err(invalid("name_prefix", Reason::NotAllowed, message));
+        }
+    }
+    Ok(())
 }
 
 async fn check(operation: &Operation, request: &CloseIncomeRequest) -> Result<(), Status> {
@@ -79,11 +95,11 @@ fn repeated(Attempt { result, is_same_request, .. }: Attempt) -> pb::CommandResu
     }
 }
 
-/// Returns the transactions that close what is left.
+/// Returns the transactions that close what is left: one, unless the legs do not fit.
 async fn transactions(operation: &Operation, request: &CloseIncomeRequest) -> Result<Vec<pb::Transaction>, Status> {
     let account_id = request.equity_account_id;
-    let versions = versions(operation, account_id).await?;
-    let mut transactions = Vec::new();
+    let mut versions = versions(operation, account_id).await?;
+    let mut all = Vec::new();
     for (asset_id, mut legs) in legs_by_asset(operation, request).await? {
         let key = Some(pb::get_asset_request::Key::AssetId(asset_id));
         let asset = operation.get_asset(pb::GetAssetRequest { key, consistency: None }).await?.asset;
@@ -92,20 +108,32 @@ async fn transactions(operation: &Operation, request: &CloseIncomeRequest) -> Re
         }
         // Equity receives before it pays, so that only a loss takes it below zero.
         legs.sort_by_key(|leg| leg.debit_account_id == account_id);
-        let mut version = versions.get(&asset_id).copied().unwrap_or(0);
-        for legs in legs.chunks(Transaction::LEGS_MAX) {
-            let condition = pb::BalanceCondition { account_id, asset_id, version: Some(version), ..Default::default() };
+        all.extend(legs);
+    }
+    let mut transactions: Vec<pb::Transaction> = Vec::new();
+    for leg in all {
+        let (asset_id, version) = (leg.asset_id, versions.entry(leg.asset_id).or_default());
+        let has_asset = |it: &pb::Transaction| it.conditions.last().is_some_and(|it| it.asset_id == asset_id);
+        let has_room = |it: &pb::Transaction| {
+            it.legs.len() < Transaction::LEGS_MAX
+                && (has_asset(it) || it.conditions.len() < Transaction::CONDITIONS_MAX)
+        };
+        if !transactions.last().is_some_and(has_room) {
             transactions.push(pb::Transaction {
-                legs: legs.to_vec(),
                 memo: MEMO.to_owned(),
                 metadata: vec![closing_mark()],
                 effective_date: request.through_date.clone(),
-                conditions: vec![condition],
                 allow_deficit: true,
                 ..Default::default()
             });
-            version += legs.len() as u64;
         }
+        let transaction = transactions.last_mut().expect("there is a transaction with room");
+        if !has_asset(transaction) {
+            let version = Some(*version);
+            transaction.conditions.push(pb::BalanceCondition { account_id, asset_id, version, ..Default::default() });
+        }
+        transaction.legs.push(leg);
+        *version += 1;
     }
     Ok(transactions)
 }

@@ -115,6 +115,7 @@ async fn define(
         },
         lot_tracked: request.lot_tracked.unwrap_or(before.lot_tracked),
         phantom: request.phantom.unwrap_or(before.phantom),
+        clear: Some(pb::ClearedSettings { all: true, ..Default::default() }),
     };
     let id = step_id(b"fine cost", &request.id, &[]);
     // An identical plain `DefineItem` does not show that its sender also requested this exact cost.

@@ -178,6 +178,9 @@ pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey,
                 lots.into_iter().for_each(|(asset, number)| note(HistoryKey::Lot(asset, number), sequence));
             }
             EventBody::PurchaseOrdered(ordered) => note(HistoryKey::OrderingOf(ordered.purchase.id), sequence),
+            EventBody::StockMoved(moved) if let Some(original) = moved.cancels => {
+                note(HistoryKey::CancellationOf(original.sequence), sequence);
+            }
             EventBody::LotSet(set) => note(HistoryKey::Lot(set.terms.asset, set.terms.number.into()), sequence),
             EventBody::LotsResolved(it) => for_each_draw(record, it, |key| note(key, sequence)),
             EventBody::StockValued(valued) => for_each_value(valued, |key| note(key, sequence)),

@@ -101,6 +101,8 @@ pub enum HistoryKey {
     UnpostedLegsOf(AccountId),
     /// The events that mark an entry as a closing entry, or as an ordinary one.
     ClosingMarks,
+    /// The event that cancelled this stock movement.
+    CancellationOf(Sequence),
 }
 
 impl HistoryKey {

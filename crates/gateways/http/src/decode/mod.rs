@@ -66,11 +66,15 @@ fn object(descriptor: &MessageDescriptor, json: &RawValue, symbols: &mut Symbols
         }
         seen.push((field.number(), is_key));
         if json.get() == "null" {
+            if has_presence {
+                presence::check_null(field).map_err(|error| error.within(member.name()))?;
+            }
             continue;
         }
         if let Some(rival) = set.iter().find(|other| excludes(other, field)) {
             return Err(malformed(&format!("specify only one of {} and {}", rival.name(), member.name())));
         }
+        let start = message.len();
         let written = if is_key {
             parse(json, "a string")
                 .and_then(key::parse)
@@ -82,8 +86,9 @@ fn object(descriptor: &MessageDescriptor, json: &RawValue, symbols: &mut Symbols
         };
         written.map_err(|error| error.within(member.name()))?;
         // The encoding of an integer or a boolean ends with this byte only if the value is zero or false.
-        if has_presence && message.last() == Some(&0) {
-            presence::note_zero(field, &mut symbols.cleared).map_err(|error| error.within(member.name()))?;
+        let is_zero = if field.is_list() { message.len() == start } else { message.last() == Some(&0) };
+        if is_zero {
+            presence::note_zero(field, symbols).map_err(|error| error.within(member.name()))?;
         }
         set.push(member);
     }

@@ -1,20 +1,33 @@
 //! Field presence. JSON distinguishes a zero from an omitted field, and protobuf does not, so from API level 5 this module
 //! states the difference in the fields `clear` and `full_amount`.
 
+use counterfoil_proto::api_level::Change;
 use counterfoil_proto::schema;
 use prost::encoding as wire;
 use prost_reflect::{FieldDescriptor, Kind, MessageDescriptor};
 
-use super::{Member, malformed};
+use super::{Member, Symbols, malformed};
 use crate::error::HttpError;
 
-/// Refuses a zero that would mean something else, and adds a setting that is zero to `cleared`.
-pub(super) fn note_zero(field: &FieldDescriptor, cleared: &mut Vec<String>) -> Result<(), HttpError> {
-    if !schema::is_kept_if_omitted(field) && !schema::is_all_if_omitted(field) {
+/// Refuses `null` for an amount that may be omitted for everything. JavaScript writes a failed calculation that way.
+pub(super) fn check_null(field: &FieldDescriptor) -> Result<(), HttpError> {
+    if schema::is_all_if_omitted(field) {
+        return Err(malformed("must be a number, not null: omit it for the full amount"));
+    }
+    Ok(())
+}
+
+/// Refuses a zero that would mean something else, and notes a setting that is zero or empty.
+pub(super) fn note_zero(field: &FieldDescriptor, symbols: &mut Symbols) -> Result<(), HttpError> {
+    if !symbols.api_level.has(Change::FieldPresence) {
+        symbols.has_zero_for_all |= schema::is_all_if_omitted(field);
+        return Ok(());
+    }
+    if field.supports_presence() || !schema::is_kept_if_omitted(field) && !schema::is_all_if_omitted(field) {
         return Ok(());
     }
     if schema::zero_means(field).is_none() {
-        cleared.push(field.name().to_owned());
+        symbols.cleared.push(field.name().to_owned());
         return Ok(());
     }
     let remedy =

@@ -32,6 +32,8 @@ pub struct Symbols {
     pub(crate) api_level: ApiLevel,
     /// The settings that the current command gives as zero or false.
     pub(crate) cleared: Vec<String>,
+    /// Whether the request gives 0 for an amount, and its API level takes that for the full amount.
+    pub(crate) has_zero_for_all: bool,
 }
 
 impl Symbols {

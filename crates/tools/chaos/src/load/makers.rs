@@ -100,11 +100,25 @@ impl Trader {
             4 => {
                 let difference = quantity as i64 - 20;
                 let difference = if difference == 0 { 1 } else { difference };
-                Body::AdjustStock(api::AdjustStock { location_id, asset_id, difference, lot, reason })
+                Body::AdjustStock(api::AdjustStock {
+                    location_id,
+                    asset_id,
+                    difference,
+                    lot,
+                    reason,
+                    require_lot: false,
+                })
             }
             _ => {
                 let to_account_id = PLANT.issuer;
-                Body::IssueStock(api::IssueStock { location_id, asset_id, quantity, to_account_id, lot })
+                Body::IssueStock(api::IssueStock {
+                    location_id,
+                    asset_id,
+                    quantity,
+                    to_account_id,
+                    lot,
+                    order_line: None,
+                })
             }
         }
     }

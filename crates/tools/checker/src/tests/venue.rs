@@ -30,7 +30,7 @@ fn foreign_venue_commands_are_reconstructed_from_records() {
     let rates = Some(api::FeeRates { maker_fee: 0, taker_fee: 20_000 });
     for body in [
         Body::AmendMarket(api::AmendMarket { market_id, taker_fee: Some(50_000), ..Default::default() }),
-        Body::SetFeeTier(api::SetFeeTier { tier: tier.clone(), market_id: 0, rates, unit_fees: None }),
+        Body::SetFeeTier(api::SetFeeTier { tier: tier.clone(), market_id: 0, rates, unit_fees: None, clear: None }),
         Body::AssignFeeTier(api::AssignFeeTier { account_id: ANN, tier }),
         Body::SetReferencePrice(api::SetReferencePrice { market_id, price: 10, corrects_first_price: false }),
         Body::SetAuctionRules(api::SetAuctionRules { market_id, ..Default::default() }),
@@ -112,7 +112,8 @@ fn foreign_calendars_and_their_edits_are_reconstructed() {
         periods: vec![api::TradingPeriod { open_minute: 540, close_minute: 960 }],
         ..Default::default()
     });
-    let set = Body::SetTradingHours(Box::new(api::SetTradingHours { market_id, changes: Vec::new(), calendar }));
+    let set =
+        Body::SetTradingHours(Box::new(api::SetTradingHours { market_id, changes: Vec::new(), calendar, clear: None }));
     let auction = Body::SetMarketPhase(api::SetMarketPhase { market_id, phase: api::Phase::Auction.into() });
     let edit =
         api::EditTradingCalendar { market_id, add_holidays: vec!["2200-01-01".to_owned()], ..Default::default() };

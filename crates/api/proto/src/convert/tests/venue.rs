@@ -45,7 +45,7 @@ fn fee_tiers_are_validated() {
     let cases: &[Case<pb::SetFeeTier>] =
         &[(|it| it.tier.clear(), "tier", Missing), (|it| it.tier = "A B".to_owned(), "tier", Malformed)];
     check(
-        &pb::SetFeeTier { tier: "GOLD".to_owned(), market_id: 0, rates, unit_fees: None },
+        &pb::SetFeeTier { tier: "GOLD".to_owned(), market_id: 0, rates, unit_fees: None, clear: None },
         (Wire::SetFeeTier, "set_fee_tier"),
         cases,
     );
@@ -70,7 +70,11 @@ fn auction_rules_are_validated() {
         (|it| it.rules.get_or_insert_default().extensions_max = 256, "rules.extensions_max", OutOfRange),
         (|it| it.rules.get_or_insert_default().random_end_seconds += 1, "rules.random_end_seconds", OutOfRange),
     ];
-    check(&pb::SetAuctionRules { market_id: 1, rules, seed: 9 }, (Wire::SetAuctionRules, "set_auction_rules"), cases);
+    check(
+        &pb::SetAuctionRules { market_id: 1, rules, seed: 9, clear: None },
+        (Wire::SetAuctionRules, "set_auction_rules"),
+        cases,
+    );
 }
 
 fn calendar() -> pb::TradingCalendar {
@@ -90,14 +94,19 @@ fn calendar() -> pb::TradingCalendar {
 }
 
 fn hours(calendar: pb::TradingCalendar) -> Wire {
-    Wire::SetTradingHours(Box::new(pb::SetTradingHours { market_id: 1, changes: vec![], calendar: Some(calendar) }))
+    Wire::SetTradingHours(Box::new(pb::SetTradingHours {
+        market_id: 1,
+        changes: vec![],
+        calendar: Some(calendar),
+        clear: None,
+    }))
 }
 
 #[test]
 fn a_fixed_schedule_has_no_last_date() {
     const CLOSE: pb::PhaseChange = pb::PhaseChange { time: 1, phase: pb::Phase::Closed as i32 };
     let cases: &[Case<Box<pb::SetTradingHours>>] = &[(|it| it.changes = vec![CLOSE], "calendar.last_date", NotAllowed)];
-    let valid = pb::SetTradingHours { market_id: 1, changes: vec![], calendar: Some(calendar()) };
+    let valid = pb::SetTradingHours { market_id: 1, changes: vec![], calendar: Some(calendar()), clear: None };
     check(&Box::new(valid), (Wire::SetTradingHours, "set_trading_hours"), cases);
 }
 
@@ -124,7 +133,7 @@ fn trading_hours_are_validated() {
         (|it| it.changes.push(it.changes[0]), "changes", NotAllowed),
         (|it| it.changes = vec![it.changes[0]; 4_097], "changes", TooMany),
     ];
-    let valid = Box::new(pb::SetTradingHours { market_id: 1, changes, calendar: None });
+    let valid = Box::new(pb::SetTradingHours { market_id: 1, changes, calendar: None, clear: None });
     check(&valid, (Wire::SetTradingHours, "set_trading_hours"), cases);
     let cases: &[Case<pb::TradingCalendar>] = &[
         (|it| it.zone.clear(), "zone", Missing),

@@ -10,7 +10,7 @@ use counterfoil_vocabulary::rules::SEPARATE_ISSUERS_SINCE;
 
 use crate::apply::books::funding::{BalanceKey, Funds, Schedule, Shortfall};
 use crate::apply::books::prepared::PreparedBooks;
-use crate::base::{ImportError, Question, argument, list, listed};
+use crate::base::{ImportError, Question, list, listed};
 use crate::interpret::books::{AccountIndex, Leg};
 
 /// The feature level that introduced named accounts and transactions.
@@ -53,6 +53,17 @@ impl PreparedBooks {
             }
         }
         Ok(())
+    }
+
+    /// Fails if a new account has no type. Any such account may hold revenue or expenses.
+    pub(crate) fn check_types(&self) -> Result<(), ImportError> {
+        let untyped = self.untyped_names();
+        if untyped.is_empty() { Ok(()) } else { Err(ImportError::Questions(vec![types_question(&untyped)])) }
+    }
+
+    fn untyped_names(&self) -> Vec<&str> {
+        let untyped = self.new_accounts().filter(|it| it.open.r#type() == AccountType::Unspecified);
+        untyped.map(|account| account.name.as_str()).collect()
     }
 
     fn has_role(&self, role: Role, account: AccountIndex) -> bool {
@@ -318,8 +329,7 @@ impl PreparedBooks {
             self.path.display(),
             listed(shortfalls.iter().map(describe), "; ")
         );
-        let untyped = self.new_accounts().filter(|it| it.open.r#type() == AccountType::Unspecified);
-        let untyped: Vec<&str> = untyped.map(|account| account.name.as_str()).collect();
+        let untyped = self.untyped_names();
         // Books without any asset or expense account are missing types rather than funds.
         let has_debit_side =
             self.chart.accounts.iter().any(|it| matches!(it.open.r#type(), AccountType::Asset | AccountType::Expense));
@@ -330,7 +340,10 @@ impl PreparedBooks {
                 .keys()
                 .filter(|it| self.terms(it.0).1 == AccountType::Unspecified && self.existing[it.0].is_none());
             let overdrawn: BTreeSet<&str> = overdrawn.map(|it| self.chart.name(it.0)).collect();
-            return ImportError::in_file(&self.path, types_question(&untyped, &overdrawn));
+            let mut question = types_question(&untyped);
+            let names = Vec::from_iter(overdrawn).join(", ");
+            question.text += &format!(". These have a debit balance, so they cannot be imported without one: {names}");
+            return ImportError::in_file(&self.path, question);
         }
         if !untyped.is_empty() {
             detail = format!("{detail}. These new accounts have no type: {}", untyped.join(", "));
@@ -344,15 +357,12 @@ impl PreparedBooks {
 
 /// Returns the question about the types of new accounts. It suggests none, because neither a name nor a balance
 /// determines a type: `Income Tax` is an expense, and `Sales Returns` has a debit balance.
-fn types_question(untyped: &[&str], overdrawn: &BTreeSet<&str>) -> Question {
-    let mut text = format!(
-        "these new accounts have no type: {}. Specify --accounts, or these options. TYPE is asset, expense, \
-         liability, equity or revenue, and a name can end in *",
+fn types_question(untyped: &[&str]) -> Question {
+    let text = format!(
+        "these new accounts have no type: {}. An income statement omits such accounts. Specify --accounts with a \
+         type column, or --type NAME=TYPE for each. NAME can end in *, and TYPE is asset, liability, equity, \
+         revenue or expense",
         untyped.join(", ")
     );
-    for name in untyped {
-        let condition = if overdrawn.contains(name) { "required, because it has a debit balance" } else { "optional" };
-        text += &format!("\n    --type {}  {condition}", argument(&format!("{name}=TYPE")));
-    }
     Question::new(text).assuming("--type *=asset")
 }

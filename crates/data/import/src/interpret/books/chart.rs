@@ -21,6 +21,9 @@ pub const CODE_KEY: &str = "code";
 
 /// The name in `--value` for the rows whose name and code belong to different accounts.
 const CONFLICTS: &str = "(conflicts)";
+/// Follows the first answer about an unknown type. It names all types, because a shortened question offers only three.
+const TYPE_ADVICE: &str =
+    "; --type NAME=TYPE overrides it for one account. TYPE is asset, liability, equity, revenue or expense";
 /// The length of the longest code that a journal can store or look up.
 pub const CODE_BYTES_MAX: usize = 32;
 
@@ -121,8 +124,7 @@ impl Chart {
             let reason = format!("unknown account type {word:?}");
             let question = Question::new(sheet.invalid(row, Field::Type, reason).to_string());
             questions.push(entries(&BOOKS["types"]).keys().fold(question, |question, kind| {
-                let exceptions =
-                    if question.answers.is_empty() { "; --type NAME=TYPE overrides it for one account" } else { "" };
+                let exceptions = if question.answers.is_empty() { TYPE_ADVICE } else { "" };
                 question.answer(
                     format!("--type {}", argument(&format!("{word}={kind}"))),
                     format!("for {kind} accounts{exceptions}"),

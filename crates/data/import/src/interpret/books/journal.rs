@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use counterfoil_client::api::AccountType;
 use counterfoil_vocabulary::types::Memo;
 
-use crate::base::{ImportError, LineRemarks, Question, lines, listed, ranges, unless_open};
+use crate::base::{ImportError, LineRemarks, Question, counted, lines, ranges, unless_open};
 use crate::interpret::books::amounts::APPROXIMATE_PLACES;
 use crate::interpret::books::chart::{Account, AccountIndex, Chart};
 use crate::interpret::books::grouping::{DatedPosting, POSTING_DATES, of_date_conflicts, regroup, split_lines};
@@ -171,11 +171,7 @@ pub fn read<'a>(
         let id = |row| identifier(sheet.cell(row, Field::Id));
         let ids: HashSet<&str> = invalid.iter().map(|it| id(it.0)).filter(|id| !id.is_empty()).collect();
         let lines = rows.iter().filter(|row| ids.contains(id(row))).chain(invalid.iter().map(|it| &it.0));
-        // A list is cut short, so the first row with each reason comes first.
-        let mut seen = HashSet::new();
-        let (firsts, others): (Vec<_>, Vec<_>) =
-            invalid.iter().map(|it| &it.1).partition(|it| seen.insert(it.split_once(',').map(|it| it.1)));
-        let mut question = Question::new(listed([firsts, others].concat(), "; "));
+        let mut question = Question::new(counted(invalid.iter().map(|it| &it.1)));
         let mut texts = invalid.iter().map(|it| &sheet.cell(it.0, Field::Date).text);
         if texts.any(|text| !text.is_empty() && dates.read(text).is_err()) {
             question.text += ". --value TEXT=YYYY-MM-DD replaces a date";

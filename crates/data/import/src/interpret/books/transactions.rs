@@ -6,7 +6,7 @@ use counterfoil_client::{DerivedIds, api, dates};
 use counterfoil_proto::convert::command::command;
 use counterfoil_vocabulary::types::{CommandId, Memo, Text};
 
-use crate::base::{ImportError, LineRemarks, Question, listed, ranges};
+use crate::base::{ImportError, LineRemarks, Question, counted, ranges};
 use crate::interpret::books::amounts::symbol;
 use crate::interpret::books::assets::Assets;
 use crate::interpret::books::chart::{self, AccountIndex, Chart};
@@ -125,7 +125,7 @@ pub fn build(
         }
     }
     if !reasons.is_empty() {
-        let mut question = Question::new(listed(reasons, "; "));
+        let mut question = Question::new(counted(&reasons));
         if lines.len() * 2 > row_count && !has_movements(sheet) {
             question.text += LAYOUT_ADVICE;
         }

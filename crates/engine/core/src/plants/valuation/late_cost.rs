@@ -147,7 +147,7 @@ impl Values {
         })
     }
 
-    fn clear_wrong_sign(&mut self, key: StockKey) {
+    pub(super) fn clear_wrong_sign(&mut self, key: StockKey) {
         let held = self.held(key);
         if held.value.signum() != held.quantity.signum() {
             self.correct_to(key, 0);

@@ -69,7 +69,7 @@ fn only_lot(record: RecordView<'_>, moved: &StockMoved) -> Option<Code> {
 }
 
 /// Returns the purchase that a record receives goods against or returns goods of.
-fn purchase_of(record: RecordView<'_>) -> Option<&Purchase> {
+pub fn purchase_of(record: RecordView<'_>) -> Option<&Purchase> {
     record.bodies().find_map(|body| match body {
         EventBody::PurchaseReceived(it) => Some(&it.purchase),
         EventBody::PurchaseReturned(it) => Some(&it.purchase),
@@ -173,6 +173,9 @@ impl<P: PlantsHooks> LedgerOf<P> {
     ) {
         let StockMoved { kind, from, to, asset: item, .. } = *moved;
         let quantity = i128::from(moved.quantity.0);
+        if moved.cancels.is_some() {
+            return;
+        }
         // A disassembly has an event for each part, and keeps no layers.
         let lot = if kind == StockMoveKind::Disassembly { None } else { only_lot(record, moved) };
         let reference = Reference { event, transfer: None, lot };
@@ -190,8 +193,8 @@ impl<P: PlantsHooks> LedgerOf<P> {
             StockMoveKind::Count => self.change_at_average(key, StockCause::Counted, change),
             StockMoveKind::Scrap => self.change_at_average(key, StockCause::Scrapped, change),
             StockMoveKind::Disassembly if change < 0 => self.value_disassembly(record, key, quantity),
-            // The recovered parts are valued together with their product.
-            StockMoveKind::Disassembly => {}
+            // The recovered parts are valued together with their product, and a cancellation by its command.
+            StockMoveKind::Disassembly | StockMoveKind::Cancellation => {}
         }
     }
 
@@ -325,6 +328,9 @@ impl<P: PlantsHooks> LedgerOf<P> {
             _ => part.goods,
         };
         let goods: Valuation = parts.iter().map(cost).sum();
+        if cause == StockCause::Issued {
+            self.note_taken(&parts);
+        }
         if undoes.is_none() && self.plants.is_tracked(item) && self.has(Rule::UndoReplaysRecord) {
             self.plants.values.unmatched.update(DeliveryKey { item, account }, |units| *units += goods.quantity);
         }
@@ -332,6 +338,13 @@ impl<P: PlantsHooks> LedgerOf<P> {
         let cause = if parts.iter().all(precedes_level_4) { cause } else { self.delivery_cause(cause) };
         self.plants.values.receive(key, cause, goods);
         goods
+    }
+
+    /// Records the layers that a stock movement has taken, so that its cancellation can put them back.
+    fn note_taken(&mut self, parts: &[Layer]) {
+        if self.has(Rule::DocumentsRecorded) && !self.plants.values.are_shares {
+            self.plants.values.taken.extend(parts);
+        }
     }
 
     /// Adds goods at an estimated cost, which a later purchase receipt can replace.
@@ -386,18 +399,8 @@ impl<P: PlantsHooks> LedgerOf<P> {
         self.list_price(purchase.item, supplier, purchase.quantity)
     }
 
-    /// Remembers the cost of received goods, for a later return to the supplier. Does nothing unless the purchase was
-    /// ordered from a supplier, because only such a purchase can be returned.
-    fn add_to_purchase(&mut self, purchase: &Purchase, receipt: Reference, goods: Valuation) {
-        if self.purchase_terms(purchase.id).is_some() {
-            self.plants.values.purchases.update(purchase.id, |list| {
-                list.push(self.plants.values.layers_max, LayerKind::Priced, receipt, goods)
-            });
-        }
-    }
-
     /// Assigns earlier stock receipts to a purchase whose goods were already in stock when the purchase was received.
-    /// Receipts without a price are taken first, and the newest first within each group. They are revalued at the
+    /// Among those that the event lists, receipts without a price are taken first, and the newest first within each group. They are revalued at the
     /// purchase's price. Receipts with a price keep it, unless the command states a price.
     pub(super) fn price_earlier_receipts(
         &mut self,
@@ -410,8 +413,10 @@ impl<P: PlantsHooks> LedgerOf<P> {
         let stated = receipt_terms(record).price;
         let price = stated.or_else(|| self.price_of(purchase, None));
         let values = &mut self.plants.values;
-        let rank =
-            |layer: &Layer| (layer.kind != LayerKind::Returned).then_some(u8::from(layer.kind != LayerKind::Unpriced));
+        let rank = |layer: &Layer| {
+            let is_assigned = received.receipts.as_ref().is_none_or(|it| it.contains(&layer.reference.event));
+            (is_assigned && layer.kind != LayerKind::Returned).then_some(u8::from(layer.kind != LayerKind::Unpriced))
+        };
         let parts = values.receipts.update(key, |list| list.take_parts(received.quantity.0.into(), rank));
         let is_repriced = |part: &Layer| stated.is_some() || (price.is_some() && part.kind == LayerKind::Unpriced);
         let old: Valuation = parts.iter().filter(|part| is_repriced(part)).map(|part| part.goods).sum();
@@ -432,8 +437,12 @@ impl<P: PlantsHooks> LedgerOf<P> {
                 self.limit_undo(reference.event);
             }
             if let Some(journal) = journal.filter(|_| is_repriced(part)) {
-                // The goods now have the price of this command.
-                let receipt = std::mem::replace(&mut reference.event, record.sequence);
+                let receipt = reference.event;
+                // The goods now have the price of this command. A later correction finds them by their receipt, except those of
+                // a trade, whose own corrections no longer reach them.
+                if received.receipts.is_none() || part.is_merged() || journal.is_trade(receipt) {
+                    reference.event = record.sequence;
+                }
                 self.detach_from_trade(part, journal);
                 let unassigned = self.plants.values.receipts.get(&key).into_iter().flat_map(|list| &list.layers);
                 let earlier = unassigned.chain(&parts[index + 1..]).filter(|it| it.reference.event == receipt);
@@ -460,6 +469,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
         let (purchases, rank) = (&mut self.plants.values.purchases, |layer: &Layer| Some(layer.rank_for(lot)));
         let parts = purchase.map(|id| purchases.update(id, |list| list.take_parts(quantity, rank))).unwrap_or_default();
         let mut goods: Valuation = parts.iter().map(|part| part.goods).sum();
+        self.note_taken(&parts);
         if let Some(journal) = journal {
             for part in parts.iter().filter(|part| journal.is_trade(part.reference.event)) {
                 let event = part.reference.event;

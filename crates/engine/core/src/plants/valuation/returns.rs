@@ -13,6 +13,9 @@ use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::types::{AccountId, AssetId, Code, CommandId, Quantity, Sequence};
 
+/// The number of returned lots that are remembered even if their deliveries have come back in full.
+const RETURNED_LOTS_KEPT: usize = 256;
+
 record! {
     /// Units that have come back from a delivery.
     #[derive(Copy)]
@@ -42,6 +45,11 @@ impl Values {
     fn returnable(&self, key: DeliveryKey, delivery: Sequence) -> i128 {
         let named = Reference::to_event(delivery);
         self.deliveries.get(&key).map_or(0, |list| list.sum(|layer| named.matches(layer.reference)).quantity)
+    }
+
+    /// Returns the units of a delivery that have been neither returned nor reversed.
+    pub(crate) fn returnable_units(&self, receipt: &ReceiveStock, delivery: Sequence) -> u64 {
+        self.returnable(DeliveryKey::of_return(receipt), delivery).try_into().expect("a delivery moves an amount")
     }
 
     /// Returns the event and the returnable units of each delivery to an account that may contain a lot, newest first.
@@ -111,23 +119,26 @@ impl Values {
     pub(crate) fn forbid_undo(&mut self, delivery: Sequence) {
         *self.returned.edit(delivery) = true;
     }
+}
 
-    /// Records the lot that a return specifies, before the return is valued. Forgets the deliveries that no later return
-    /// can name.
-    pub(crate) fn note_return(&mut self, receipt: &ReceiveStock, delivery: Sequence) {
-        let key = DeliveryKey::of_return(receipt);
-        let mut lots = self.returns.get(&key).cloned().unwrap_or_default();
+impl<P: PlantsHooks> LedgerOf<P> {
+    /// Records the lot that a return specifies, before the return is valued. Forgets the deliveries that have nothing left to
+    /// return, except the newest: a cancelled return or a corrected trade can add units to them.
+    pub(in crate::plants) fn note_return(&mut self, receipt: &ReceiveStock, delivery: Sequence) {
+        let kept = if self.has(Rule::DocumentsRecorded) { RETURNED_LOTS_KEPT } else { 0 };
+        let (key, values) = (DeliveryKey::of_return(receipt), &mut self.plants.values);
+        let mut lots = values.returns.get(&key).cloned().unwrap_or_default();
         match lots.iter_mut().find(|it| (it.delivery, Some(it.number)) == (delivery, receipt.lot)) {
             Some(earlier) => earlier.quantity.0 += receipt.quantity.0,
             None => lots.extend(receipt.lot.map(|number| ReturnedLot { delivery, number, quantity: receipt.quantity })),
         }
+        let newest = lots.split_off(lots.len().saturating_sub(kept));
         let returning = |of: Sequence| if of == delivery { i128::from(receipt.quantity.0) } else { 0 };
-        lots.retain(|it| self.returnable(key, it.delivery) > returning(it.delivery));
-        self.returns.update(key, |stored| *stored = lots);
+        lots.retain(|it| values.returnable(key, it.delivery) > returning(it.delivery));
+        lots.extend(newest);
+        values.returns.update(key, |stored| *stored = lots);
     }
-}
 
-impl<P: PlantsHooks> LedgerOf<P> {
     /// Notes that the next event makes these accounts locations. What they sent before was not a delivery.
     pub(in crate::plants) fn note_new_locations(&mut self, locations: &[AccountId]) {
         if self.has(Rule::UndoReplaysRecord) {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::layers::{Layers, LayersMax};
+use super::layers::{Layer, Layers, LayersMax};
 use super::orders::{InputValue, product_key};
 use super::recorded::{RecordedCost, TracedMovement};
 use super::returns::ReturnedLot;
@@ -56,6 +56,7 @@ pub struct Values {
     pub(super) repriced: UndoMap<AssetId, Sequence>,
     pub(super) location_since: UndoMap<AccountId, Sequence>,
     pub(super) purchases: UndoMap<PurchaseId, Layers>,
+    pub(super) bought: UndoMap<StockKey, Layers>,
     pub(super) inputs: UndoMap<InputKey, InputValue>,
     pub(super) outputs: UndoMap<WorkOrderId, Layers>,
     pub(super) output_pages: UndoMap<OutputPage, Layers>,
@@ -67,6 +68,8 @@ pub struct Values {
     pub(crate) matched: Vec<ReturnedUnits>,
     /// The [`StockValued::repriced`](crate::event::StockValued::repriced) of the current record.
     pub(super) repriced_items: Vec<RepricedItem>,
+    /// The [`StockValued::taken`](crate::event::StockValued::taken) of the current record.
+    pub(super) taken: Vec<Layer>,
     /// The costs that each reversing event of the current record takes back.
     pub(crate) undone: BTreeMap<Sequence, Vec<RecordedCost>>,
     /// The changes of the current record, not yet [combined](combine).
@@ -95,6 +98,7 @@ impl Values {
             repriced: UndoMap::new(seed),
             location_since: UndoMap::new(seed),
             purchases: UndoMap::new(seed),
+            bought: UndoMap::new(seed),
             inputs: UndoMap::new(seed),
             outputs: UndoMap::new(seed),
             output_pages: UndoMap::new(seed),
@@ -170,6 +174,7 @@ impl Values {
         self.repriced.roll_back();
         self.location_since.roll_back();
         self.purchases.roll_back();
+        self.bought.roll_back();
         self.inputs.roll_back();
         self.outputs.roll_back();
         self.output_pages.roll_back();
@@ -192,6 +197,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
         self.store_map(|values| &mut values.repriced, ValueKey::Repriced);
         self.store_map(|values| &mut values.location_since, ValueKey::LocationSince);
         self.store_map(|values| &mut values.purchases, ValueKey::Purchase);
+        self.store_map(|values| &mut values.bought, ValueKey::Bought);
         self.store_map(|values| &mut values.inputs, ValueKey::Input);
         self.store_map(|values| &mut values.outputs, ValueKey::Output);
         self.store_map(|values| &mut values.output_pages, ValueKey::OutputPage);
@@ -238,7 +244,8 @@ impl<P: PlantsHooks> LedgerOf<P> {
         let adds_up = unexplained.values().all(|rest| *rest == Valuation::default());
         ensure!(adds_up, Piece, 0, "the value totals do not add up to the stock and the work in progress");
         let outputs = values.outputs.values().chain(values.output_pages.values());
-        let lists = values.receipts.values().chain(values.deliveries.values()).chain(outputs);
+        let lists =
+            values.receipts.values().chain(values.bought.values()).chain(values.deliveries.values()).chain(outputs);
         let mut goods = lists.chain(values.purchases.values()).flat_map(|list| &list.layers).map(|layer| &layer.goods);
         let are_goods = goods.all(|goods| goods.quantity > 0 && goods.value >= 0);
         ensure!(are_goods, Piece, 0, "a cost layer has an invalid quantity or value");
@@ -275,6 +282,7 @@ impl Plants {
             ValueKey::Repriced(key) => read(&mut values.repriced, key, bytes)?,
             ValueKey::LocationSince(key) => read(&mut values.location_since, key, bytes)?,
             ValueKey::Purchase(key) => read(&mut values.purchases, key, bytes)?,
+            ValueKey::Bought(key) => read(&mut values.bought, key, bytes)?,
             ValueKey::Input(key) => read(&mut values.inputs, key, bytes)?,
             ValueKey::Output(key) => read(&mut values.outputs, key, bytes)?,
             ValueKey::OutputPage(key) => read(&mut values.output_pages, key, bytes)?,

@@ -13,7 +13,7 @@ use crate::history::RecordArchived;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::table::Slot;
-use crate::types::{AccountState, Price, Quantity, Sequence};
+use crate::types::{AccountState, Amount, Price, Quantity, Sequence};
 use crate::venue::hooks::VenueHooks;
 use crate::venue::{PriceRevision, Venue, fee_refunds};
 
@@ -164,17 +164,19 @@ impl<P: VenueHooks> LedgerOf<P> {
             let own = movements.iter().filter(|it| (it.owner, it.asset) == (owner, asset));
             let net: i128 = own.map(|it| if tracks_lots { debit(it) } else { (-it.amount).into() }).sum();
             let required = i64::try_from(net.max(0)).map_err(|_| Rejection::Overflow)?;
-            match self
-                .check_spend(owner, asset, required, cx)
-                .and_then(|()| self.check_outflow(owner, None, asset, required, cx))
-            {
+            let key =
+                BalanceKey { account: self.books.accounts()[owner].account.id, asset: self.books.assets()[asset].id };
+            let funds = if self.runs_deficit(owner, asset, Amount(required), cx) {
+                overdrawn.push(key);
+                Ok(())
+            } else {
+                self.check_spend(owner, asset, required, cx)
+            };
+            match funds.and_then(|()| self.check_outflow(owner, None, asset, required, cx)) {
                 Err(Rejection::InsufficientAvailable | Rejection::PrefixNotFunded)
                     if allow_overdraft && !tracks_lots =>
                 {
-                    overdrawn.push(BalanceKey {
-                        account: self.books.accounts()[owner].account.id,
-                        asset: self.books.assets()[asset].id,
-                    });
+                    overdrawn.push(key);
                 }
                 Err(Rejection::PrefixNotFunded) => return Err(Rejection::ProceedsSpent),
                 Err(Rejection::InsufficientAvailable) => {

@@ -68,7 +68,14 @@ fn forward(rng: &mut Rng, fold: &Fold) -> Body {
     match rng.below(10) {
         0..2 => trade(rng, [SHELF, DEALER], bought),
         2 => trade(rng, [DEALER, SHELF], quantity),
-        3..5 => Body::IssueStock(IssueStock { location: SHELF, asset: AAPL, quantity, to: customer, lot: None }),
+        3..5 => Body::IssueStock(IssueStock {
+            location: SHELF,
+            asset: AAPL,
+            quantity,
+            to: customer,
+            lot: None,
+            order_line: None,
+        }),
         5..7 => transfer(SHELF, customer, AAPL, quantity),
         _ => correction(rng, fold).unwrap_or_else(|| trade(rng, [SHELF, DEALER], bought)),
     }
@@ -87,7 +94,7 @@ fn any_movement(rng: &mut Rng, fold: &Fold, records: &[Record]) -> Body {
             let terms = ReceiptTerms { price: rng.chance(80).then(|| price(rng)), ..ReceiptTerms::default() };
             receipt(Receipt::Stock(ReceiveStock { from, quantity: Quantity(2 * quantity.0), ..arrival }), terms)
         }
-        3..5 => Body::IssueStock(IssueStock { location, asset: AAPL, quantity, to: customer, lot }),
+        3..5 => Body::IssueStock(IssueStock { location, asset: AAPL, quantity, to: customer, lot, order_line: None }),
         5..8 => transfer(location, *rng.pick(&[customer, customer, DEPOT]), AAPL, quantity),
         8 => transfer(customer, location, AAPL, quantity),
         9..11 => receipt(Receipt::Stock(arrival), ReceiptTerms::default()),
@@ -160,5 +167,14 @@ fn purchase(rng: &mut Rng, fold: &Fold, quantity: Quantity, lot: Option<Code>) -
     }
     let goods = rng.chance(50).then_some(PurchaseReceipt { from: BANK, lot });
     let terms = ReceiptTerms { price: rng.chance(50).then(|| price(rng)), ..ReceiptTerms::default() };
-    receipt(Receipt::Purchase(ReceivePurchase { purchase, quantity, receipt: goods }), terms)
+    receipt(
+        Receipt::Purchase(ReceivePurchase {
+            purchase,
+            quantity,
+            receipt: goods,
+            earlier_receipt: None,
+            refuse_ambiguous: false,
+        }),
+        terms,
+    )
 }

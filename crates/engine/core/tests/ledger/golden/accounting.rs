@@ -76,17 +76,18 @@ impl Parser<'_, '_> {
     }
 
     /// Parses the names of settings, and returns their mask.
-    fn settings(&mut self) -> u32 {
-        Setting::mask(&[
-            (Setting::Allowed, self.eat("allowed")),
-            (Setting::CreditLimit, self.eat("credit")),
-            (Setting::OrderMax, self.eat("order")),
-            (Setting::OpenMax, self.eat("open")),
-            (Setting::PositionMax, self.eat("position")),
-            (Setting::StaticBand, self.eat("static")),
-            (Setting::DynamicBand, self.eat("dynamic")),
-            (Setting::AuctionSeconds, self.eat("auction")),
-        ])
+    fn settings(&mut self) -> u64 {
+        let words = [
+            (Setting::Allowed, "allowed"),
+            (Setting::CreditLimit, "credit"),
+            (Setting::OrderMax, "order"),
+            (Setting::OpenMax, "open"),
+            (Setting::PositionMax, "position"),
+            (Setting::StaticBand, "static"),
+            (Setting::DynamicBand, "dynamic"),
+            (Setting::AuctionSeconds, "auction"),
+        ];
+        words.into_iter().filter(|(_, word)| self.eat(word)).map(|(setting, _)| setting.bit()).sum()
     }
 
     pub fn account_name(&mut self) -> Result<AccountName> {

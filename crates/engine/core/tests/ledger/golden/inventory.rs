@@ -4,12 +4,13 @@
 use std::fmt::Write;
 
 use counterfoil_core::command::{
-    BatchDraw, Body, CarryOverValue, LotResolution, ReceiptTerms, ReceiveGoods, RecoveredPart, ReleaseIssuedLot,
-    Revaluation, RevalueStock, Salvage, SupplierPrice, UpdateItem,
+    BatchDraw, Body, CancelMovement, CarryOverValue, CorrectPrice, LotResolution, OrderLine, ReceiptTerms,
+    ReceiveGoods, ReceivedGoods, RecoveredPart, ReleaseIssuedLot, Revaluation, RevalueStock, Salvage, SupplierPrice,
+    UpdateItem,
 };
 use counterfoil_core::decimal::format as decimal;
 use counterfoil_core::event::{EventBody, Valuation, ValueChange};
-use counterfoil_core::types::{AssetId, ExactPrice, Price, Quantity, Source, Text, ValueStage};
+use counterfoil_core::types::{AssetId, ExactPrice, PlanLineId, Price, Quantity, Source, Text, ValueStage};
 use counterfoil_core::{Ledger, Rejection};
 
 use crate::golden::names::Names;
@@ -29,6 +30,8 @@ impl Parser<'_, '_> {
             "update" => self.update_item(),
             "accept" => self.release_issued_lot(),
             "revalue" | "carry-over" => self.revalue(verb),
+            "cancel-movement" => self.cancel_movement(),
+            "invoice" => self.correct_price(),
             _ => return None,
         })
     }
@@ -47,6 +50,7 @@ impl Parser<'_, '_> {
             price: self.eat("price").then(|| self.exact_price(scale)).transpose()?,
             allow_excess: self.eat("excess"),
             delivery: self.eat("delivery").then(|| self.event_sequence()).transpose()?,
+            reopen_demand: self.eat("reopen"),
         };
         let verb = self.next("a receipt")?;
         let receipt = match self.production(verb).transpose()? {
@@ -88,6 +92,37 @@ impl Parser<'_, '_> {
             }
         }
         Ok(resolution)
+    }
+
+    fn cancel_movement(&mut self) -> Result<Body> {
+        Ok(Body::CancelMovement(CancelMovement { movement: self.event_sequence()?, reason: self.code("a reason")? }))
+    }
+
+    fn correct_price(&mut self) -> Result<Body> {
+        let scale = self.known_asset()?.scale;
+        let goods = match self.eat("receipt") {
+            true => ReceivedGoods::Receipt(self.event_sequence()?),
+            false => ReceivedGoods::Purchase(self.known_purchase()?.0),
+        };
+        self.eat("at");
+        let price = self.exact_price(scale)?;
+        Ok(Body::CorrectPrice(Box::new(CorrectPrice { goods, price, reason: self.code("a reason")? })))
+    }
+
+    /// Parses one of a command's choices after its keyword, such as `unused return`.
+    pub fn choice<T: Copy + std::fmt::Debug>(&mut self, key: &str, all: &[T]) -> Result<Option<T>> {
+        if !self.eat(key) {
+            return Ok(None);
+        }
+        let given = self.next("a choice")?;
+        all.iter().copied().find(|it| word(it) == given).map(Some).ok_or_else(|| format!("{given:?} is not a choice"))
+    }
+
+    /// Parses `for ORDER LINE`.
+    pub fn order_line(&mut self) -> Result<Option<OrderLine>> {
+        self.eat("for")
+            .then(|| Ok(OrderLine { plan: self.known_plan()?, line: PlanLineId(self.small("a line")?) }))
+            .transpose()
     }
 
     fn salvage(&mut self) -> Result<Body> {
@@ -199,6 +234,9 @@ pub fn event(body: &EventBody, names: &Names) -> Option<String> {
             format!("value in {}: {}", names.plant_name(it.changes[0].plant), changes.join("; "))
         }
         EventBody::StockRevalued(it) => format!("revalued {}, {}", code(it.item), it.reason),
+        EventBody::PriceCorrected(it) => {
+            format!("{} {} now at {}, {}", it.quantity, code(it.item), price(it.correction.price), it.correction.reason)
+        }
         EventBody::ValueCarriedOver(it) => format!("carried over {}", code(it.item)),
         _ => return None,
     })

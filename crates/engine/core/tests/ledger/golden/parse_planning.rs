@@ -40,7 +40,7 @@ impl Parser<'_, '_> {
         Ok(Body::CreatePlan(CreatePlan { plant: self.names.plant(plant), name }))
     }
 
-    fn known_plan(&mut self) -> Result<PlanId> {
+    pub(super) fn known_plan(&mut self) -> Result<PlanId> {
         let label = self.label()?;
         Ok(self.names.plan(label))
     }
@@ -169,7 +169,14 @@ impl Parser<'_, '_> {
         } else {
             None
         };
-        Ok(Body::from(ReceivePurchase { purchase, quantity, receipt }))
+        let earlier_receipt = self.eat("receipt").then(|| self.event_sequence()).transpose()?;
+        Ok(Body::from(ReceivePurchase {
+            purchase,
+            quantity,
+            receipt,
+            earlier_receipt,
+            refuse_ambiguous: self.eat("strict"),
+        }))
     }
 }
 

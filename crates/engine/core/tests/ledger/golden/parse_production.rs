@@ -2,8 +2,9 @@
 
 use counterfoil_core::command::{
     AdjustStock, Body, BomLine, ByProduct, CompleteWorkOrder, CountStock, CreateWorkOrder, DefineBom, DefineItem,
-    DefinePlant, IssueMaterials, IssueStock, LotChange, Material, MoveStock, Operation, ReceiveStock, ReleaseWorkOrder,
-    ReplanWorkOrder, ReportOperation, ReturnMaterials, ScrapStock, SetCalendar, SetLot, SetWorkOrder, UndoCompletion,
+    DefinePlant, IssueMaterials, IssueStock, LotChange, Material, MissingIssues, MoveStock, Operation, ReceiveStock,
+    ReleaseWorkOrder, ReplanWorkOrder, ReportOperation, ReturnMaterials, ScrapStock, SetCalendar, SetLot, SetWorkOrder,
+    UndoCompletion, UnusedMaterials,
 };
 use counterfoil_core::types::{
     AccountId, Amount, Attrition, BomVersion, Code, Day, LotRule, OverIssue, Price, Quantity, Source, WorkOrderChange,
@@ -213,7 +214,14 @@ impl Parser<'_, '_> {
             let amount = number(text.trim_start_matches(['+', '-']), asset.scale)? as i64;
             let difference = Amount(if text.starts_with('-') { -amount } else { amount });
             let (reason, lot) = (self.code("a reason")?, self.lot()?);
-            return Ok(Body::AdjustStock(AdjustStock { location, asset: asset.id, difference, lot, reason }));
+            return Ok(Body::AdjustStock(AdjustStock {
+                location,
+                asset: asset.id,
+                difference,
+                lot,
+                reason,
+                require_lot: self.eat("strict"),
+            }));
         }
         let (quantity, asset) = self.goods()?;
         let asset = asset.id;
@@ -224,11 +232,18 @@ impl Parser<'_, '_> {
             }
             "issue" => {
                 let (to, lot) = (self.keyed_account("to")?, self.lot()?);
-                Body::IssueStock(IssueStock { location, asset, quantity, to, lot })
+                Body::IssueStock(IssueStock { location, asset, quantity, to, lot, order_line: self.order_line()? })
             }
             "count" => {
                 let (reason, lot) = (self.code("a reason")?, self.lot()?);
-                Body::CountStock(CountStock { location, asset, counted: quantity, lot, reason })
+                Body::CountStock(CountStock {
+                    location,
+                    asset,
+                    counted: quantity,
+                    lot,
+                    reason,
+                    require_lot: self.eat("strict"),
+                })
             }
             "scrap" => {
                 let (reason, lot) = (self.code("a reason")?, self.lot()?);
@@ -296,7 +311,11 @@ impl Parser<'_, '_> {
     }
 
     fn set_work_order(&mut self, change: WorkOrderChange) -> Result<Body> {
-        Ok(Body::SetWorkOrder(SetWorkOrder { work_order: self.known_work_order()?, change }))
+        Ok(Body::SetWorkOrder(SetWorkOrder {
+            work_order: self.known_work_order()?,
+            change,
+            unused_materials: self.choice("unused", UnusedMaterials::ALL)?,
+        }))
     }
 
     pub fn material(&mut self) -> Result<Material> {
@@ -338,7 +357,8 @@ impl Parser<'_, '_> {
     }
 
     fn undo(&mut self) -> Result<Body> {
-        let Body::CompleteWorkOrder(CompleteWorkOrder { work_order, good, scrap, loss, lot }) = self.complete()? else {
+        let Body::CompleteWorkOrder(CompleteWorkOrder { work_order, good, scrap, loss, lot, .. }) = self.complete()?
+        else {
             return Err("expected the arguments of a completion".to_owned());
         };
         Ok(Body::UndoCompletion(UndoCompletion { work_order, good, scrap, loss, lot }))
@@ -350,6 +370,7 @@ impl Parser<'_, '_> {
         let scrap = Quantity(self.keyed("scrap", 0, 0)?);
         let loss = Quantity(self.keyed("loss", 0, 0)?);
         let lot = self.lot()?;
-        Ok(Body::CompleteWorkOrder(CompleteWorkOrder { work_order, good, scrap, loss, lot }))
+        let missing_issues = self.choice("missing", MissingIssues::ALL)?;
+        Ok(Body::CompleteWorkOrder(CompleteWorkOrder { work_order, good, scrap, loss, lot, missing_issues }))
     }
 }

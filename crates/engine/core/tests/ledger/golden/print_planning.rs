@@ -72,6 +72,11 @@ pub fn event(body: &EventBody, names: &Names) -> String {
             let [back, left] = [back, left].map(|quantity| goods(quantity, purchase.item, names));
             format!("{} gave {back} back, {left} to come", label_of(purchase.id.0, names))
         }
+        EventBody::PurchaseRestored(restored) => {
+            let purchase = &restored.purchase;
+            let left = goods(Quantity(purchase.outstanding()), purchase.item, names);
+            format!("{} restored, {left} to come", label_of(purchase.id.0, names))
+        }
         EventBody::PurchaseClosed(closed) => {
             let purchase = &closed.purchase;
             let left = goods(Quantity(purchase.outstanding()), purchase.item, names);

@@ -9,7 +9,7 @@ use counterfoil_core::decimal::format as decimal;
 use counterfoil_core::event::{EventBody, LotMove, MaterialMoved, StockMoved, Valuation};
 use counterfoil_core::production::records::{LotTerms, Requirement, WorkOrder};
 use counterfoil_core::production::{StockValue, UnitCost};
-use counterfoil_core::types::{AccountId, AssetId, Code, Quantity, StockCause, StockMoveKind, WorkOrderId};
+use counterfoil_core::types::{AccountId, AssetId, Code, Day, Quantity, StockCause, StockMoveKind, WorkOrderId};
 
 use crate::golden::names::Names;
 use crate::golden::print::word;
@@ -191,6 +191,9 @@ fn stock_moved(moved: &StockMoved, names: &Names) -> String {
     let name = |account: AccountId| names.account_name(account);
     let why = reason.map_or(String::new(), |reason| format!(", {reason}"));
     match kind {
+        _ if let Some(original) = moved.cancels => {
+            format!("cancelled #{}: {what} from {} to {}{why}", original.sequence, name(from), name(to))
+        }
         StockMoveKind::Count if quantity == Quantity(0) => format!("counted, no difference{why}"),
         kind => format!("{} {what} from {} to {}{why}", word(&kind), name(from), name(to)),
     }
@@ -260,16 +263,16 @@ pub fn lots(ledger: &Ledger, account: AccountId, names: &Names, out: &mut String
 
 /// Writes what a plant should reorder, and the shortages of its work orders.
 pub fn reorder(ledger: &Ledger, plant: &str, names: &Names, out: &mut String) {
-    let id = names.plant(plant);
+    let (id, today) = (names.plant(plant), Day::of(ledger.time()));
     for (key, policy) in ledger.stock_policies(..).filter(|(key, _)| key.plant == id) {
         let Some(location) = key.location else { continue };
-        let wanted = ledger.to_replenish(*key);
+        let wanted = ledger.to_replenish(*key, today);
         let from = policy.from.map_or(String::new(), |from| format!(" from {}", names.account_name(from)));
         if wanted.0 > 0 {
             let _ = writeln!(out, "  {} wants {}{from}", names.account_name(location), goods(wanted, key.item, names));
         }
     }
-    for item in ledger.items().filter(|item| ledger.is_to_reorder(id, item)) {
+    for item in ledger.items().filter(|item| ledger.is_to_reorder(id, item, today)) {
         let stock = ledger.item_stock(id, item.asset);
         let (code, scale) = names.asset_code(item.asset);
         let (available, on_order) = (decimal(stock.available(), scale), decimal(stock.on_order, scale));

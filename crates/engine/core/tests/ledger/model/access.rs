@@ -267,6 +267,7 @@ impl Model {
             Body::DefineItem(_) | Body::DefineBom(_) | Body::SetLot(_) => planner(Everything),
             Body::UpdateItem(_) | Body::ReleaseIssuedLot(_) => planner(Everything),
             Body::RevalueStock(it) => planner(Plant(it.plant)),
+            Body::CancelMovement(_) | Body::CorrectPrice(_) => unreachable!("{body:?} is not proposed"),
             Body::PlacePricedOrder(it) => planner(Plant(it.order.plant)),
             Body::ReceiveGoods(it) => match &it.receipt {
                 Receipt::Stock(it) => location(it.location).or(planner(Account(it.from))),

@@ -422,7 +422,10 @@ impl Model {
             let is_tracked = self.is_tracked(asset);
             let own = changes.iter().filter(|it| (it.0, it.1) == (account, asset) && (it.2 < 0 || !is_tracked));
             let mut shortage = Vec::new();
-            self.check_trading_funds(account, asset, -own.map(|it| it.2).sum::<i128>(), &mut shortage);
+            let required = -own.map(|it| it.2).sum::<i128>();
+            if !self.runs_deficit(account, asset, required) {
+                self.check_trading_funds(account, asset, required, &mut shortage);
+            }
             let is_spent = !shortage.is_empty() && (is_tracked || !cancel.allow_overdraft);
             rejections.extend(is_spent.then_some(Rejection::ProceedsSpent));
         }

@@ -87,7 +87,7 @@ impl Model {
         let Some(account) = self.accounts.get(&id).filter(|_| self.level >= 5) else { return false };
         let terms = self.balance(id, asset);
         let is_money = self.is_of_kind(asset, AssetKind::Currency) && self.items.iter().all(|item| item.asset != asset);
-        let has_no_terms = !account.issuer && (terms.credit, terms.may_issue) == (0, None);
+        let has_no_terms = !account.issuer && terms.may_issue.is_none();
         let exceeds = amount > 0 && amount > terms.funds();
         account.holds_earnings() && is_money && has_no_terms && exceeds && self.may_run_deficit(id)
     }

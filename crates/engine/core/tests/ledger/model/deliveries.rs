@@ -3,12 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use counterfoil_core::command::OrderLine;
 use counterfoil_core::event::{
     DeliveredLine, DeliverySource, DemandDelivered, EventBody, LegChange, SettledTrade, TradeTerms, UndoneDelivery,
 };
 use counterfoil_core::types::{AccountId, AssetId, Day, PlanId, PlanLineId, PlanState, PlantId, Quantity, Sequence};
 
 use super::Model;
+use super::filled::{FINAL_LINES, Filled};
 use super::lots::Movement;
 use super::planning::OpenPlan;
 use super::undo::{Original, UNDO_RULES};
@@ -68,6 +70,9 @@ pub struct Deliveries {
     /// The originals of the current record's events, and the sources of their deliveries.
     originals: BTreeMap<u64, (Option<Original>, DeliverySource)>,
     list: Vec<Delivery>,
+    pub filled: Filled,
+    /// The line that the current record's issue names.
+    named: Option<OrderLine>,
     effects: BTreeMap<Original, Effect>,
     /// The last event below feature level 4.
     upgraded_after: u64,
@@ -114,6 +119,9 @@ impl Deliveries {
 impl Model {
     /// Notes that the next event changes a plan. `due` returns the new due day of a line, or `None` if the line ends.
     pub(super) fn revise_lines(&mut self, plan: PlanId, due: impl Fn(PlanLineId) -> Option<Day>) {
+        let lines = self.open_plan(plan).expect("the plan is open").lines.clone();
+        let ended = lines.iter().filter(|it| due(it.line).is_none()).map(|it| ((plan, it.line), self.sequence + 1));
+        self.deliveries.filled.ended.extend(ended);
         let (mut list, mut removed) = (std::mem::take(&mut self.deliveries.list), BTreeMap::<_, u64>::new());
         for delivery in list.iter_mut().rev() {
             for (mut target, mut units) in std::mem::take(&mut delivery.units) {
@@ -231,10 +239,16 @@ impl Model {
         if self.level < UNDO_RULES {
             self.deliveries.upgraded_after = event;
         }
+        if let EventBody::StockMoved(moved) = body {
+            self.deliveries.named = moved.order_line;
+        }
         let own = DeliverySource::Event(Sequence(event));
         let original = match body {
             EventBody::Transferred(it) => (Some(Original::Transfer(it.id)), own),
             EventBody::PendingPosted(it) => (Some(Original::Transfer(it.transfer)), own),
+            EventBody::Trade(_) | EventBody::TradeSettled(_) if self.level >= FINAL_LINES => {
+                (Some(Original::Trade(Sequence(event))), own)
+            }
             EventBody::LegChanged(it) => {
                 let source =
                     if it.change == LegChange::Posted { own } else { DeliverySource::hold(it.transaction, it.leg) };
@@ -301,11 +315,23 @@ impl Model {
             differences.filter(|it| it.1 > 0).map(|(key, units)| (key, units as u64)).collect()
         };
         let (mut restored, mut delivered) = (Vec::new(), Vec::new());
+        let original = Original::Trade(old.original);
+        let market = self.market(old.terms.market).expect("a trade's market exists").0.clone();
+        for item in [market.base, market.quote] {
+            let units = |taken: &Taken| taken.iter().filter(|it| it.0.0 == item).map(|it| *it.1).sum::<i128>();
+            let undone = self.undo_units((original, item), (units(&before) - units(&after)).max(0) as u64);
+            restored.extend(undone.into_iter().flat_map(|it| it.lines));
+        }
         for (receiver, quantity) in surplus(&before, &after) {
             restored.extend(self.reopen(receiver, source, self.sequence + 1, quantity, true).1);
         }
         let correction = new.map_or(0, |new| new.id.0);
-        for (receiver, quantity) in surplus(&after, &before) {
+        let mut added = surplus(&after, &before);
+        if self.are_final(added.iter().map(|it| it.0), source) {
+            let added = added.drain(..).map(|(receiver, units)| (receiver, units.into())).collect();
+            delivered = self.fill_lines(Some(original), added, None);
+        }
+        for (receiver, quantity) in added {
             let versions = self.trades.iter().filter(|it| it.original == old.original && it.id < old.id);
             let largest = versions.filter_map(|it| self.taken_by_trade(&it.terms).get(&receiver).copied()).max();
             let earlier = (largest.unwrap_or(0) - before.get(&receiver).unwrap_or(&0)).max(0) as u64;
@@ -319,10 +345,13 @@ impl Model {
     /// Counts the stock that left plants as deliveries against demand.
     pub(super) fn deliver(&mut self, events: &mut Vec<EventBody>) {
         let originals = std::mem::take(&mut self.deliveries.originals);
+        let named = self.deliveries.named.take();
         for (movement, taken) in std::mem::take(&mut self.deliveries.taken) {
             let mut lines = Vec::new();
             if movement == 0 {
                 self.consume_together(taken, &mut lines);
+            } else if self.are_final(taken.keys().copied(), originals[&movement].1) {
+                lines = self.fill_lines(originals[&movement].0, taken, named);
             } else {
                 let (original, source) = originals[&movement];
                 for (receiver, quantity) in taken {
@@ -335,8 +364,38 @@ impl Model {
         }
     }
 
+    /// Returns whether a delivery keeps its lines. An original from feature level 4 goes on being reallocated.
+    fn are_final(&self, mut receivers: impl Iterator<Item = Receiver>, source: DeliverySource) -> bool {
+        let is_listed = |receiver| self.deliveries.list.iter().any(|it| (it.receiver, it.source) == (receiver, source));
+        self.level >= FINAL_LINES && !receivers.any(is_listed)
+    }
+
+    /// Consumes the named line, or else each receiver's demand, and adds the units to the original's stack.
+    fn fill_lines(&mut self, original: Option<Original>, taken: Taken, named: Option<OrderLine>) -> Vec<DeliveredLine> {
+        let (mut lines, mut totals) = (Vec::new(), BTreeMap::<AssetId, u64>::new());
+        for ((product, plant, receiver), mut left) in taken {
+            *totals.entry(product).or_default() += left as u64;
+            if let Some(OrderLine { plan, line }) = named {
+                let delivered = self.open_plan_mut(plan).delivered.entry(line).or_default();
+                *delivered += left as u64;
+                let (quantity, delivered) = (Quantity(left as u64), Quantity(*delivered));
+                lines.push(DeliveredLine { plan, line, product, quantity, delivered });
+                continue;
+            }
+            let forecast = (!self.is_transfer(plant, receiver, product)).then_some(None);
+            for customer in self.customers_of(receiver).into_iter().chain(forecast) {
+                left = self.deliver_to((product, plant), customer, left, &mut lines);
+            }
+        }
+        for (original, (item, units)) in original.into_iter().flat_map(|it| totals.iter().map(move |total| (it, total)))
+        {
+            self.deliveries.filled.push((original, *item), *units, &lines, false);
+        }
+        lines
+    }
+
     /// Returns the customers whose orders a receiver's deliveries consume: itself, and its plant's locations.
-    fn customers_of(&self, receiver: AccountId) -> Vec<Option<AccountId>> {
+    pub(super) fn customers_of(&self, receiver: AccountId) -> Vec<Option<AccountId>> {
         let locations = self.plant_of(receiver).filter(|_| self.level >= 3).into_iter().flat_map(|it| &it.locations);
         [&receiver].into_iter().chain(locations).copied().map(Some).collect()
     }
@@ -489,6 +548,16 @@ impl Model {
     /// Undoes these units of an original in the event `movement`, which is then no delivery of its own.
     pub(super) fn undo_delivery(&mut self, original: Original, units: Range<i64>, movement: u64) -> Option<EventBody> {
         self.deliveries.taken.remove(&movement);
+        let own = (original, AssetId(0))..=(original, AssetId(u32::MAX));
+        let item = self.deliveries.filled.stacks.range(own).next().map(|it| it.0.1);
+        let quantity = (units.end - units.start).unsigned_abs();
+        if let Some((item, undone)) = item.and_then(|item| Some((item, self.undo_units((original, item), quantity)?))) {
+            let reversal = (self.deliveries.originals[&movement].0.expect("a reversal is an original"), item);
+            let filled = &mut self.deliveries.filled;
+            filled.push(reversal, quantity, &undone.lines, !undone.has_filled);
+            filled.stacks.get_mut(&reversal).expect("it was just added").is_part = undone.is_part;
+            return (!undone.lines.is_empty()).then(|| demand_event(undone.has_filled, undone.lines, movement, None));
+        }
         let Effect { receiver, source, delivers, related } = *self.deliveries.effects.get(&original)?;
         let related =
             related.min(units.end.unsigned_abs()).checked_sub(units.start.unsigned_abs()).filter(|it| *it > 0)?;
@@ -507,5 +576,5 @@ impl Model {
 
 fn demand_event(delivers: bool, lines: Vec<DeliveredLine>, movement: u64, undone: Option<UndoneDelivery>) -> EventBody {
     let event = if delivers { EventBody::DemandDelivered } else { EventBody::DemandRestored };
-    event(Box::new(DemandDelivered { lines, movement: Sequence(movement), undone }))
+    event(Box::new(DemandDelivered { lines, movement: Sequence(movement), undone, is_final: false, is_part: false }))
 }

@@ -28,6 +28,8 @@ impl Model {
             counted,
             lot: it.lot,
             reason,
+            cancels: None,
+            order_line: None,
         });
         Some(moves.collect())
     }

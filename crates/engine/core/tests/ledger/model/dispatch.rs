@@ -89,6 +89,7 @@ impl Model {
             Body::ReleaseIssuedLot(it) => self.check_release_issued_lot(it, &mut rejections),
             Body::ReceiveGoods(_) => self.check_goods_receipt(command, &mut rejections),
             Body::RevalueStock(it) => self.check_revalue(it, &mut rejections),
+            Body::CancelMovement(_) | Body::CorrectPrice(_) => unreachable!("{command:?} is not proposed"),
             Body::SetKeyWindow(_) => {}
             Body::SetRateLimits(it) => {
                 rejections.extend(self.access.id(it.principal).is_none().then_some(Rejection::UnknownPrincipal))
@@ -121,6 +122,7 @@ impl Model {
             | Body::SetAccess(_)
             | Body::AddAuditEntry(_) => rejections.extend(self.check_access(&command.body)),
         }
+        self.check_documents(&command.body, &mut rejections);
         rejections
     }
 

@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::ops::Range;
 use std::rc::Rc;
 
-use counterfoil_core::command::{Body, Command};
+use counterfoil_core::command::{Body, Command, UnusedMaterials};
 use counterfoil_core::types::Timestamp;
 
 use super::Model;
@@ -22,8 +22,8 @@ pub enum Gap {
     ReturnOfSeveralCaptures,
     /// An undo that takes a lot from an issuer, if that lot was delivered and moved again below feature level 4.
     EarlierReturn,
-    /// A correction that increases a sale after all of its goods were returned, some of them by lot. The core then accepts
-    /// a second return of that lot, which contradicts docs/reference/lots.md.
+    /// A correction that increases a sale after all of its goods were returned: at feature level 4 some of them by lot,
+    /// which the core then accepts again, and later without a lot.
     IncreaseAfterReturn,
 }
 
@@ -37,6 +37,16 @@ const fn may_reach_gap(command: &Command) -> bool {
     )
 }
 
+/// Returns whether a command corrects a stock movement. The model in `documents` predicts those.
+fn is_correction(command: &Command) -> bool {
+    match &command.body {
+        Body::CancelMovement(_) | Body::CorrectPrice(_) => true,
+        Body::ReceiveGoods(receive) => receive.terms.reopen_demand,
+        Body::SetWorkOrder(set) => set.unused_materials == Some(UnusedMaterials::Return),
+        _ => false,
+    }
+}
+
 impl Model {
     pub(super) fn note_gap(&self, gap: Gap) {
         self.gap.set(Some(gap));
@@ -44,6 +54,7 @@ impl Model {
 
     /// Removes the commands and chains of a proposal that would reach a gap. Returns their number.
     pub fn avoid_gaps(&self, time: Timestamp, commands: &mut Vec<Command>) -> usize {
+        commands.retain(|command| !is_correction(command));
         let mut removed = 0;
         while let Some(chain) = self.first_gap(time, commands) {
             commands.drain(chain);

@@ -212,6 +212,8 @@ impl Model {
             counted,
             lot,
             reason,
+            cancels: None,
+            order_line: None,
         };
         match body {
             Body::ReceiveGoods(goods) if let Receipt::Stock(it) = &goods.receipt => {
@@ -220,7 +222,7 @@ impl Model {
             }
             Body::IssueStock(it) => {
                 let moved = moved(StockMoveKind::Issue, it.location, it.location, it.to, it.asset, it.quantity);
-                StockMoved { lot: it.lot, ..moved }
+                StockMoved { lot: it.lot, order_line: it.order_line, ..moved }
             }
             Body::ScrapStock(it) => {
                 let to = of(it.location).scrap;

@@ -200,7 +200,7 @@ impl Model {
         self.remember_undone(&body, &moves);
         self.track_consumption(&body, &moves);
         if !moves.is_empty() {
-            events.push(EventBody::LotsMoved(LotsMoved { moves }));
+            events.push(EventBody::LotsMoved(LotsMoved { moves, ages: Vec::new() }));
         }
         for (asset, number, reason) in to_quarantine {
             self.quarantine((asset, number), reason, is_transfer, events);

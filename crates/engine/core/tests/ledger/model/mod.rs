@@ -29,6 +29,8 @@ mod controls;
 mod deliveries;
 mod disassembly;
 mod dispatch;
+mod documents;
+mod filled;
 mod gaps;
 mod gateways;
 mod icebergs;

@@ -178,7 +178,7 @@ impl Model {
             let terms = self.terms(lot.component, lot.number);
             let is_unconsumed = line.issued.0 > finished_share(&open.order, line.required.0)
                 || self.origins.unconsumed.contains(&(id, lot.component, lot.number));
-            terms.quarantined || terms.expired && is_unconsumed
+            terms.quarantined || terms.expired && is_unconsumed && self.level < 5
         });
         let undone = self.origins.undone.iter().filter(|lot| lot.0 == id && self.is_blocked_lot(lot.1, lot.2));
         let mut blocked = issued.map(|lot| (id, lot.component, lot.number)).chain(undone.copied());

@@ -36,7 +36,7 @@ pub(super) fn can_be_ordered(quantity: Quantity) -> bool {
 }
 
 impl Model {
-    fn open_plan(&self, id: PlanId) -> Option<&OpenPlan> {
+    pub(super) fn open_plan(&self, id: PlanId) -> Option<&OpenPlan> {
         self.plans.iter().find(|open| open.plan.id == id)
     }
 
@@ -343,6 +343,7 @@ impl Model {
             let moved = self.receive_purchased(&body);
             self.emit(&mut events, moved);
         }
+        self.values.named_receipt = receive.earlier_receipt.map(|event| event.0);
         events.push(self.came(&mut purchase, receive.quantity));
         events
     }
@@ -353,7 +354,12 @@ impl Model {
         if purchase.received < purchase.quantity || self.purchase_terms.contains_key(&purchase.id) {
             self.purchases.push(*purchase);
         }
-        EventBody::PurchaseReceived(Box::new(PurchaseReceived { purchase: *purchase, quantity }))
+        EventBody::PurchaseReceived(Box::new(PurchaseReceived {
+            purchase: *purchase,
+            quantity,
+            has_ended: false,
+            receipts: None,
+        }))
     }
 
     /// Records a trade as a receipt if the buy order is linked to a purchase of that item.

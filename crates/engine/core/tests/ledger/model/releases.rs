@@ -54,6 +54,8 @@ impl Model {
                     counted: None,
                     lot: None,
                     reason: None,
+                    cancels: None,
+                    order_line: None,
                 };
                 self.emit(&mut events, EventBody::StockMoved(Box::new(moved)));
             }

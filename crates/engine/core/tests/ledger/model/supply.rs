@@ -273,5 +273,7 @@ fn given_back(give: &ReturnPurchase, purchase: &Purchase, terms: &PurchaseTerms)
         counted: None,
         lot: give.lot,
         reason: Some(give.reason),
+        cancels: None,
+        order_line: None,
     }
 }

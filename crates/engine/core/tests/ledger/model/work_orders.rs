@@ -2,8 +2,8 @@
 
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{
-    Body, ByProduct, CompleteWorkOrder, CreateWorkOrder, DefineBom, IssueMaterials, Material, ReportOperation,
-    ReturnMaterials, SetWorkOrder,
+    Body, ByProduct, CompleteWorkOrder, CreateWorkOrder, DefineBom, IssueMaterials, Material, MissingIssues,
+    ReportOperation, ReturnMaterials, SetWorkOrder,
 };
 use counterfoil_core::event::{
     EventBody, MaterialMoved, MaterialsIssued, MaterialsReturned, OperationReported, WorkOrderChanged,
@@ -48,9 +48,10 @@ impl OpenOrder {
     }
 
     /// Returns the materials that a backflush issues: the requirement of `done` units less what was already issued.
-    fn backflush(&self, done: u64) -> Vec<Material> {
+    fn backflush(&self, done: u64, missing: Option<MissingIssues>) -> Vec<Material> {
         let due = |line: &Requirement| share_up(line.required.0, done, self.order.quantity.0);
-        let late = self.lines.iter().filter(|line| self.order.backflush && due(line) > line.issued.0);
+        let issues = self.order.backflush || missing == Some(MissingIssues::Issue);
+        let late = self.lines.iter().filter(|line| issues && due(line) > line.issued.0);
         let material = |line: &Requirement| Material {
             component: line.component,
             quantity: Quantity(due(line) - line.issued.0),
@@ -259,26 +260,6 @@ impl Model {
         }
     }
 
-    fn check_set(&self, set: &SetWorkOrder, rejections: &mut Vec<Rejection>) {
-        let Some(OpenOrder { order, .. }) = self.open(set.work_order) else {
-            return rejections.extend([Rejection::UnknownWorkOrder, Rejection::WorkOrderNotOpen]);
-        };
-        let other = match set.change {
-            WorkOrderChange::Start => {
-                rejections.extend(order.held.then_some(Rejection::WorkOrderOnHold));
-                order.state != WorkOrderState::Released
-            }
-            WorkOrderChange::Hold => {
-                rejections.extend(order.held.then_some(Rejection::WorkOrderOnHold));
-                false
-            }
-            WorkOrderChange::Resume => !order.held,
-            WorkOrderChange::Close => !matches!(order.state, WorkOrderState::InProgress | WorkOrderState::Completed),
-            WorkOrderChange::Cancel => order.state == WorkOrderState::Completed,
-        };
-        rejections.extend(other.then_some(Rejection::WorkOrderInOtherState));
-    }
-
     fn set(&mut self, set: &SetWorkOrder) -> EventBody {
         let order = &mut self.open_mut(set.work_order).order;
         match set.change {
@@ -438,7 +419,7 @@ impl Model {
         if good + spoilt + units > reached {
             return rejections.push(Rejection::OperationOutOfOrder);
         }
-        self.check_issues(open, &open.backflush(open.order.done() + report.scrap.0), rejections);
+        self.check_issues(open, &open.backflush(open.order.done() + report.scrap.0, None), rejections);
         for by_product in self.yielded(open, report.scrap.0) {
             self.check_active(self.works_of(open.order.plant), rejections);
             self.check_active(open.order.output, rejections);
@@ -453,7 +434,7 @@ impl Model {
         self.begin_output(work_order);
         let by_products = self.yielded(self.open(work_order).expect("checked"), scrap.0);
         let open = self.open_mut(work_order);
-        let requested = open.backflush(open.order.done() + scrap.0);
+        let requested = open.backflush(open.order.done() + scrap.0, None);
         let WorkOrder { plant, output, product, .. } = open.order;
         let progress = &mut open.operations[operation as usize];
         (progress.0, progress.1) = (progress.0 + good.0, progress.1 + scrap.0);
@@ -489,7 +470,7 @@ impl Model {
         if open.operations.last().is_some_and(|(good, _)| open.came_through() + units > *good) {
             return rejections.push(Rejection::OperationOutOfOrder);
         }
-        self.check_issues(open, &open.backflush(order.done() + units), rejections);
+        self.check_issues(open, &open.backflush(order.done() + units, complete.missing_issues), rejections);
         let scrap = self.plant(order.plant).expect("plants are never removed").scrap;
         self.check_active(self.works_of(order.plant), rejections);
         self.check_active(order.output, rejections);
@@ -533,11 +514,12 @@ impl Model {
     }
 
     fn complete(&mut self, complete: &CompleteWorkOrder) -> EventBody {
-        let CompleteWorkOrder { work_order, good, scrap, loss, lot } = *complete;
+        let CompleteWorkOrder { work_order, good, scrap, loss, lot, .. } = *complete;
         self.begin_output(work_order);
         let units = good.0 + scrap.0 + loss.0;
         let open = self.open(work_order).expect("checked");
-        let (requested, by_products) = (open.backflush(open.order.done() + units), self.yielded(open, units));
+        let (requested, by_products) =
+            (open.backflush(open.order.done() + units, complete.missing_issues), self.yielded(open, units));
         let WorkOrder { plant, product, output, .. } = open.order;
         let (works, dump) = (self.works_of(plant), self.plant(plant).expect("plants are never removed").scrap);
         // All debits come before any credit.

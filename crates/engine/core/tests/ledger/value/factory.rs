@@ -243,7 +243,14 @@ fn stock_command(rng: &mut Rng, oracle: &Oracle) -> Option<Body> {
     Some(match rng.below(18) {
         0 => Body::from(receipt),
         1..=3 => with_terms(Receipt::Stock(receipt), ReceiptTerms { price: Some(price(rng)), ..Default::default() }),
-        4..=6 => Body::IssueStock(IssueStock { location, asset, quantity, to: *rng.pick(&[CUSTOMER, DEALER]), lot }),
+        4..=6 => Body::IssueStock(IssueStock {
+            location,
+            asset,
+            quantity,
+            to: *rng.pick(&[CUSTOMER, DEALER]),
+            lot,
+            order_line: None,
+        }),
         7..=9 => {
             let (asset, from, delivery, delivered) = some(rng, oracle.deliveries())?;
             let receipt = ReceiveStock { asset, from, quantity: Quantity(1 + rng.below(delivered + 1)), ..receipt };
@@ -252,10 +259,22 @@ fn stock_command(rng: &mut Rng, oracle: &Oracle) -> Option<Body> {
         }
         10 => Body::MoveStock(MoveStock { from: location, to: *rng.pick(&[YARD, SHOP]), asset, quantity, lot }),
         11 if rng.chance(50) => Body::ScrapStock(ScrapStock { location, asset, quantity, lot, reason }),
-        11 => Body::CountStock(CountStock { location, asset, counted: Quantity(quantity.0 - 1), lot, reason }),
-        12 => {
-            Body::AdjustStock(AdjustStock { location, asset, difference: Amount(rng.below(9) as i64 - 4), lot, reason })
-        }
+        11 => Body::CountStock(CountStock {
+            location,
+            asset,
+            counted: Quantity(quantity.0 - 1),
+            lot,
+            reason,
+            require_lot: false,
+        }),
+        12 => Body::AdjustStock(AdjustStock {
+            location,
+            asset,
+            difference: Amount(rng.below(9) as i64 - 4),
+            lot,
+            reason,
+            require_lot: false,
+        }),
         13 => {
             let by = Revaluation::By(Amount(rng.below(900) as i64 - 450));
             let change = if rng.chance(50) { Revaluation::Price(price(rng)) } else { by };
@@ -350,8 +369,13 @@ fn purchase_commands(rng: &mut Rng, fold: &Fold) -> Option<Vec<Body>> {
     };
     let (purchase, quantity) = (open.id, Quantity(1 + rng.below(open.outstanding().max(1))));
     let mut receive_from = |from: Option<AccountId>| {
-        let receipt =
-            ReceivePurchase { purchase, quantity, receipt: from.map(|from| PurchaseReceipt { from, lot: None }) };
+        let receipt = ReceivePurchase {
+            purchase,
+            quantity,
+            receipt: from.map(|from| PurchaseReceipt { from, lot: None }),
+            earlier_receipt: None,
+            refuse_ambiguous: false,
+        };
         let terms = ReceiptTerms { price: Some(price(rng)), allow_excess: true, ..Default::default() };
         if rng.chance(25) { with_terms(Receipt::Purchase(receipt), terms) } else { Body::from(receipt) }
     };
@@ -432,7 +456,7 @@ fn work_command(rng: &mut Rng, open: &OpenOrder) -> Option<Body> {
     let material = Material { component: line.component, quantity: Quantity(1 + rng.below(3)), lot };
     let failed = |rng: &mut Rng| Quantity(rng.chance(15).into());
     let (scrap, loss) = (failed(rng), failed(rng));
-    let end = |change| Body::SetWorkOrder(SetWorkOrder { work_order, change });
+    let end = |change| Body::SetWorkOrder(SetWorkOrder { work_order, change, unused_materials: None });
     Some(match rng.below(if order.left() == 0 { 6 } else { 24 }) {
         0 => Body::IssueMaterials(IssueMaterials { work_order, materials: vec![material] }),
         1 => Body::ReturnMaterials(ReturnMaterials { work_order, material }),
@@ -464,7 +488,7 @@ fn work_command(rng: &mut Rng, open: &OpenOrder) -> Option<Body> {
                 Body::ReportOperation(ReportOperation { work_order, operation, good, scrap })
             } else {
                 let good = Quantity(units.saturating_sub(scrap.0 + loss.0));
-                Body::CompleteWorkOrder(CompleteWorkOrder { work_order, good, scrap, loss, lot })
+                Body::CompleteWorkOrder(CompleteWorkOrder { work_order, good, scrap, loss, lot, missing_issues: None })
             }
         }
     })

@@ -221,6 +221,8 @@ pub(super) fn owners(record: &Record, body: &EventBody, postings: &[Posting]) ->
         Event::PurchaseLinked(it) => vec![Plant(it.purchase.plant)],
         Event::PurchaseReceived(it) => vec![Plant(it.purchase.plant)],
         Event::PurchaseReturned(it) => vec![Plant(it.purchase.plant)],
+        Event::PurchaseRestored(it) => vec![Plant(it.purchase.plant)],
+        Event::PriceCorrected(it) => vec![Plant(it.plant)],
         Event::PurchaseClosed(it) => vec![Plant(it.purchase.plant)],
         Event::PurchasePriced(_) | Event::ReceiptTermsSet(_) | Event::PartsReleased(_) | Event::LotsResolved(_) => {
             acted_for(record).into_iter().collect()

@@ -10,7 +10,7 @@ use crate::paging::{Cursor, PageQuery};
 use crate::query::Queries;
 use counterfoil_core::Ledger;
 use counterfoil_core::command::{PolicyKey, StockPolicy};
-use counterfoil_core::types::{AccountId, AssetId, PlantId};
+use counterfoil_core::types::{AccountId, AssetId, Day, PlantId};
 use counterfoil_proto::convert::{ToWire, request};
 use counterfoil_proto::v1 as pb;
 
@@ -22,6 +22,7 @@ impl Queries {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let (plant, only_wanted) = (request::plant_id(req.plant_id)?, req.to_replenish);
         let page = PageQuery::of(req.page.as_ref(), "stock policies", &[plant.0.into(), only_wanted.into()])?;
+        let today = Day::of(self.reads.now());
         let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_plant(ledger, plant)?;
             let (mut listed, mut last) = (Vec::new(), Cursor::at(0));
@@ -31,7 +32,7 @@ impl Queries {
                 }
                 // The cursor holds the location id as its key, and the 32-bit item id as its offset.
                 last = Cursor { key: key.location.unwrap_or_default().0, offset: key.item.0 };
-                let kept = kept(ledger, key, policy).map_err(|error| too_large(ledger, error))?;
+                let kept = kept(ledger, key, policy, today).map_err(|error| too_large(ledger, error))?;
                 listed.extend((!only_wanted || kept.to_replenish > 0).then_some(kept));
             }
             Ok((listed, String::new()))
@@ -62,7 +63,7 @@ fn from_page_on<'a>(
     }
 }
 
-fn kept(ledger: &Ledger, key: &PolicyKey, policy: &StockPolicy) -> Result<pb::KeptStock, TooLarge> {
+fn kept(ledger: &Ledger, key: &PolicyKey, policy: &StockPolicy, today: Day) -> Result<pb::KeptStock, TooLarge> {
     let stock = match key.location {
         Some(location) => ledger.stock_in(&[location], key.item),
         None => ledger.item_stock(key.plant, key.item),
@@ -74,6 +75,6 @@ fn kept(ledger: &Ledger, key: &PolicyKey, policy: &StockPolicy) -> Result<pb::Ke
         policy: Some(policy.to_wire()),
         available: number(stock.available())?,
         on_order: number(stock.on_order)?,
-        to_replenish: ledger.to_replenish(*key).0,
+        to_replenish: ledger.to_replenish(*key, today).0,
     })
 }

@@ -9,7 +9,7 @@ use crate::query::Queries;
 use counterfoil_core::Ledger;
 use counterfoil_core::command::PolicyKey;
 use counterfoil_core::production::records::{Item, Lot};
-use counterfoil_core::types::{AccountId, PlantId};
+use counterfoil_core::types::{AccountId, Day, PlantId};
 use counterfoil_proto::convert::{Invalid, ToWire, request};
 use counterfoil_proto::v1 as pb;
 
@@ -56,16 +56,20 @@ impl Queries {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let plant = request::plant_id(req.plant_id)?;
         let page = PageQuery::of(req.page.as_ref(), "reorder", &[u64::from(plant.0)])?;
+        let today = Day::of(self.reads.now());
         let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             let locations = &known_plant(ledger, plant)?.locations;
             let levels = Levels { ledger, plant, locations };
             // The cursor is a position in the list of all items, which is stable. The set of items to reorder can
             // change between pages.
             let candidates = ledger.items_replenished_in(plant, page.item_cursor());
-            let (items, token) = page.filtered_candidates(candidates, |item| ledger.is_to_reorder(plant, item));
+            let (items, token) = page.filtered_candidates(candidates, |item| ledger.is_to_reorder(plant, item, today));
             let level = |(_, item): (usize, &Item)| {
-                let to_replenish = ledger.to_replenish(PolicyKey { plant, item: item.asset, location: None }).0;
-                levels.of(item).map(|level| pb::StockLevel { to_replenish, ..level })
+                let key = PolicyKey { plant, item: item.asset, location: None };
+                // The level has converted the whole on-order quantity.
+                let late_on_order = i64::try_from(ledger.late_on_order(key, today)).unwrap_or(i64::MAX);
+                let to_replenish = ledger.to_replenish(key, today).0;
+                levels.of(item).map(|level| pb::StockLevel { to_replenish, late_on_order, ..level })
             };
             Ok((items.into_iter().map(level).collect::<Result<Vec<_>, _>>()?, token))
         };

@@ -93,7 +93,7 @@ pub fn body(numbers: &mut Rng, plans_before: u64, firms_before: u64) -> Body {
         _ => {
             let quantity = Quantity(1 + numbers.below(5));
             let receipt = (numbers.below(2) == 0).then_some(PurchaseReceipt { from: ISSUER, lot: None });
-            Body::from(ReceivePurchase { purchase, quantity, receipt })
+            Body::from(ReceivePurchase { purchase, quantity, receipt, earlier_receipt: None, refuse_ambiguous: false })
         }
     }
 }

@@ -156,14 +156,14 @@ fn goods(numbers: &mut Rng) -> Body {
             Body::SetLot(SetLot { asset: GLUE, lot: code(&format!("T{}", few % 5)), change })
         }
         0 => receive(asset, few),
-        1 => Body::IssueStock(IssueStock { location, asset, quantity, to: ISSUER, lot }),
+        1 => Body::IssueStock(IssueStock { location, asset, quantity, to: ISSUER, lot, order_line: None }),
         2 => {
             let difference = Amount(few as i64 - 60);
-            Body::AdjustStock(AdjustStock { location, asset, difference, lot, reason })
+            Body::AdjustStock(AdjustStock { location, asset, difference, lot, reason, require_lot: false })
         }
         3 => {
             let counted = Quantity(90_000 + 100 * few);
-            Body::CountStock(CountStock { location, asset, counted, lot, reason })
+            Body::CountStock(CountStock { location, asset, counted, lot, reason, require_lot: false })
         }
         4 => Body::ScrapStock(ScrapStock { location, asset, quantity, lot, reason }),
         _ => Body::MoveStock(MoveStock { from: SHELF, to: YARD, asset, quantity, lot }),
@@ -186,7 +186,14 @@ fn work(numbers: &mut Rng) -> Body {
         }
         10..=12 => {
             let (scrap, loss) = (Quantity(0), Quantity(numbers.below(2)));
-            Body::CompleteWorkOrder(CompleteWorkOrder { work_order, good: Quantity(1), scrap, loss, lot: None })
+            Body::CompleteWorkOrder(CompleteWorkOrder {
+                work_order,
+                good: Quantity(1),
+                scrap,
+                loss,
+                lot: None,
+                missing_issues: None,
+            })
         }
         13 => {
             let change = match numbers.below(12) {
@@ -196,7 +203,7 @@ fn work(numbers: &mut Rng) -> Body {
                 4..=7 => WorkOrderChange::Resume,
                 _ => WorkOrderChange::Start,
             };
-            Body::SetWorkOrder(SetWorkOrder { work_order, change })
+            Body::SetWorkOrder(SetWorkOrder { work_order, change, unused_materials: None })
         }
         14 => {
             let holidays = vec![Day(numbers.below(300) as i32), Day(400)];

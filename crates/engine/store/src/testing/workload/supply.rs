@@ -33,7 +33,13 @@ pub fn supply(last: Sequence) -> Vec<Command> {
             lines: vec![wheels],
         }),
         Body::ConfirmPurchase(ConfirmPurchase { purchase, quantity: few, due }),
-        Body::from(ReceivePurchase { purchase, quantity: one, receipt }),
+        Body::from(ReceivePurchase {
+            purchase,
+            quantity: one,
+            receipt,
+            earlier_receipt: None,
+            refuse_ambiguous: false,
+        }),
         Body::ReturnPurchase(ReturnPurchase {
             purchase,
             quantity: one,
@@ -50,7 +56,14 @@ pub fn supply(last: Sequence) -> Vec<Command> {
         Body::ReleaseWorkOrder(ReleaseWorkOrder { work_order, partial: true }),
         Body::ChangeMaterials(ChangeMaterials { work_order, component: WHEEL, change: MaterialChange::Require(few) }),
         Body::ReportOperation(ReportOperation { work_order, operation: 0, good: one, scrap: none }),
-        Body::CompleteWorkOrder(CompleteWorkOrder { work_order, good: one, scrap: none, loss: none, lot: None }),
+        Body::CompleteWorkOrder(CompleteWorkOrder {
+            work_order,
+            good: one,
+            scrap: none,
+            loss: none,
+            lot: None,
+            missing_issues: None,
+        }),
         Body::UndoCompletion(UndoCompletion { work_order, good: one, scrap: none, loss: none, lot: None }),
         Body::Disassemble(Box::new(Disassemble {
             location: SHELF,

@@ -16,7 +16,14 @@ pub fn write_off(last: Sequence) -> Vec<Command> {
     bodies.push(Body::Transfer(transfer(YARD, AccountId(1), CART, 3, TransferMode::Immediate)));
     bodies.extend(release_all());
     let (counted, reason) = (Quantity(0), code("STOCKTAKING"));
-    bodies.push(Body::CountStock(CountStock { location: SHELF, asset: WHEEL, counted, lot, reason }));
+    bodies.push(Body::CountStock(CountStock {
+        location: SHELF,
+        asset: WHEEL,
+        counted,
+        lot,
+        reason,
+        require_lot: false,
+    }));
     bodies.extend(release_all());
     bodies.push(receive(WHEEL, 100_000));
     let ids = (1_u128 << 121) + (u128::from(last.0) << 8)..;

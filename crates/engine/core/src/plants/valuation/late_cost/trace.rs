@@ -8,7 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{Journal, LateCost};
 use crate::base::{DeliveryKey, Input, LedgerOf, StockKey};
 use crate::command::Revaluation;
-use crate::event::{EventBody, Posting, Record, RecordView, SettledTrade, StockMoved, Valuation, ValueTopic};
+use crate::event::{
+    EventBody, Posting, Record, RecordView, SettledTrade, StockMoved, Valuation, ValueChange, ValueTopic,
+};
 use crate::plants::hooks::PlantsHooks;
 use crate::plants::records::{Requirement, WorkOrder};
 use crate::plants::valuation::arithmetic::{apportion, share};
@@ -56,6 +58,7 @@ pub fn follow(
         transfers: BTreeSet::new(),
         untraced_units: BTreeMap::new(),
         was_corrected: false,
+        cancelled: BTreeMap::new(),
         queue: BTreeSet::new(),
         stocks: BTreeMap::new(),
         orders: BTreeMap::new(),
@@ -96,6 +99,8 @@ struct Trace<'a, P: PlantsHooks> {
     /// The units that each corrected trade had delivered before the trace began.
     untraced_units: BTreeMap<Sequence, i128>,
     was_corrected: bool,
+    /// The changes of the skipped movements whose cancellations are still to come.
+    cancelled: BTreeMap<Sequence, Vec<ValueChange>>,
     /// The next event of each topic that is followed.
     queue: BTreeSet<(Sequence, ValueTopic)>,
     /// The stocks that are followed, each with its running quantities by cause.
@@ -127,7 +132,20 @@ impl<P: PlantsHooks> Trace<'_, P> {
         self.estimate_rest();
     }
 
+    /// Skips a cancelled movement and its cancellation. Between them, the quantities are those without the movement.
+    fn skip(&mut self, record: RecordView<'_>) {
+        let (event, moved) = record.stock_movement().expect("only a stock movement can be cancelled");
+        match moved.cancels {
+            Some(original) => self.cancelled.remove(&original.sequence),
+            None => self.cancelled.insert(event, record.value_changes().copied().collect()),
+        };
+        self.advance_past(record);
+    }
+
     fn replay(&mut self, record: RecordView<'_>) {
+        if self.journal.is_void(record) {
+            return self.skip(record);
+        }
         let reversed = reversed_in(record);
         self.shares().is_unbounded = record.value_changes().all(|it| it.cause != StockCause::Corrected);
         let valued = record.bodies().find_map(|it| if let EventBody::StockValued(it) = it { Some(it) } else { None });
@@ -432,7 +450,8 @@ impl<P: PlantsHooks> Trace<'_, P> {
     }
 
     fn set_quantity(&mut self, key: StockKey) {
-        let quantity = self.stocks[&key].values().sum();
+        let cancelled = self.cancelled.values().flatten().filter(|it| (it.plant, it.item) == (key.plant, key.item));
+        let quantity = self.stocks[&key].values().sum::<i128>() - cancelled.map(|it| it.change.quantity).sum::<i128>();
         let stock = self.shares().stocks.edit(key);
         stock.held.quantity = quantity;
         // The goods of the skipped receipts have no share.

@@ -49,6 +49,10 @@ pub struct Values {
     /// The agreed prices of ordered purchases.
     pub purchase_prices: BTreeMap<PurchaseId, ExactPrice>,
     stocks: BTreeMap<StockId, average::Stock>,
+    /// The account that sent each asset in each event.
+    senders: BTreeMap<(u64, AssetId), AccountId>,
+    /// The receipt that the current command names.
+    pub named_receipt: Option<u64>,
     /// The stock as the upgrade valued it, until its value is carried over.
     provisional: BTreeMap<StockId, Valuation>,
     costs: costs::Costs,
@@ -113,7 +117,12 @@ impl Values {
                 by_plant.entry(plant).or_default().push(change);
             }
         }
-        let events = by_plant.into_values().map(|changes| StockValued { changes, returned: vec![], repriced: vec![] });
+        let events = by_plant.into_values().map(|changes| StockValued {
+            changes,
+            returned: vec![],
+            repriced: vec![],
+            taken: Vec::new(),
+        });
         events.map(EventBody::StockValued).collect()
     }
 }
@@ -126,6 +135,9 @@ impl Model {
         for (event, body) in (self.sequence + 1..).zip(record) {
             self.values.event = event;
             let movements = movements.get(&event).map_or(&[][..], Vec::as_slice);
+            self.values
+                .senders
+                .extend(movements.iter().rev().filter(|it| it.amount < 0).map(|it| ((event, it.asset), it.account)));
             self.note_settlement(record, body, movements);
             if self.level >= VALUE_RULES && !self.plants.is_empty() {
                 self.value_event(record, body, movements);

@@ -112,6 +112,7 @@ impl Model {
             StockMoveKind::Count => self.change_at_average(stock, StockCause::Counted, change),
             StockMoveKind::Scrap => self.change_at_average(stock, StockCause::Scrapped, change),
             StockMoveKind::Disassembly if change < 0 => self.value_disassembly(record, stock, quantity),
+            StockMoveKind::Cancellation => unreachable!("a cancellation is not proposed"),
             // A recovered part is valued with its product.
             StockMoveKind::Disassembly => {}
         }

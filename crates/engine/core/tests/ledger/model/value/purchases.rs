@@ -1,5 +1,7 @@
 //! Models the value of the goods of purchases: their receipt, their assignment and their return.
 
+use counterfoil_core::Rejection;
+use counterfoil_core::command::ReceivePurchase;
 use counterfoil_core::event::{EventBody, PurchaseReceived, Valuation};
 use counterfoil_core::production::records::Purchase;
 use counterfoil_core::types::{AccountId, ExactPrice, Sequence, StockCause};
@@ -55,7 +57,7 @@ impl Model {
 
     /// Assigns goods in stock to a purchase: those of the preceding trade, or earlier receipts if the record moves no goods.
     pub(super) fn assign_receipts(&mut self, record: &[EventBody], received: &PurchaseReceived) {
-        let PurchaseReceived { purchase, quantity } = received;
+        let PurchaseReceived { purchase, quantity, .. } = received;
         let stock = StockId { plant: purchase.plant, item: purchase.item };
         let earlier = &record[..(self.values.event - self.sequence - 1) as usize];
         if earlier.is_empty() {
@@ -65,12 +67,46 @@ impl Model {
         }
     }
 
+    /// Returns the receipts that a purchase can take: the named one or, from feature level 5, those of its supplier.
+    fn eligible_receipts(&self, purchase: &Purchase, named: Option<u64>) -> Vec<Cost> {
+        let supplier = self.purchase_terms.get(&purchase.id).map(|terms| terms.supplier).filter(|_| self.level >= 5);
+        let is_eligible = |cost: &&Cost| match (named, cost.label.event.zip(supplier)) {
+            (Some(_), _) => cost.label.event == named,
+            (None, Some((event, supplier))) => {
+                self.values.senders.get(&(event, purchase.item)).is_none_or(|it| *it == supplier)
+            }
+            (None, None) => true,
+        };
+        let receipts = self.values.costs.of(List::Receipts(StockId { plant: purchase.plant, item: purchase.item }));
+        receipts.filter(|it| it.kind != Kind::Returned).filter(is_eligible).copied().collect()
+    }
+
+    pub(in crate::model) fn check_assignment(&self, receive: &ReceivePurchase) -> Option<Rejection> {
+        let purchase = self.purchase(receive.purchase).filter(|_| receive.receipt.is_none())?;
+        let quantity = i128::from(receive.quantity.0);
+        let all = self.eligible_receipts(purchase, receive.earlier_receipt.map(|event| event.0));
+        if receive.earlier_receipt.is_some() {
+            return (total(&all).quantity < quantity).then_some(Rejection::UnknownMovement);
+        }
+        let unpriced: Vec<_> = all.iter().copied().filter(|it| it.kind == Kind::Unpriced).collect();
+        let choice = if total(&unpriced).quantity >= quantity { unpriced } else { all };
+        let spare = total(&choice).quantity - quantity;
+        let is_ambiguous = spare < 0 || spare > 0 && choice.len() > 1 || choice.iter().any(Cost::is_merged);
+        (receive.refuse_ambiguous && is_ambiguous).then_some(Rejection::ReceiptRequired)
+    }
+
     /// Assigns receipts without a price, which get the purchase's, and then priced ones, which get only a stated price.
     fn assign_earlier_receipts(&mut self, purchase: &Purchase, quantity: i128, stated: Option<ExactPrice>) {
         let stock = StockId { plant: purchase.plant, item: purchase.item };
+        let eligible: Vec<_> =
+            self.eligible_receipts(purchase, self.values.named_receipt).iter().map(|it| it.label).collect();
         let (costs, list) = (&mut self.values.costs, List::Receipts(stock));
-        let mut assigned = costs.take(list, quantity, |it| it.kind == Kind::Unpriced);
-        assigned.extend(costs.take(list, quantity - total(&assigned).quantity, |it| it.kind == Kind::Priced));
+        let is = |kind| {
+            let eligible = &eligible;
+            move |it: &Cost| it.kind == kind && eligible.contains(&it.label)
+        };
+        let mut assigned = costs.take(list, quantity, is(Kind::Unpriced));
+        assigned.extend(costs.take(list, quantity - total(&assigned).quantity, is(Kind::Priced)));
         let price = stated.or(self.price_of(purchase, None));
         let gets_price = |it: &Cost| stated.is_some() || price.is_some() && it.kind == Kind::Unpriced;
         let old = total(&assigned.iter().copied().filter(gets_price).collect::<Vec<_>>());

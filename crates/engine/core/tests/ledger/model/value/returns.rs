@@ -157,9 +157,10 @@ impl Model {
         events
     }
 
-    /// Returns whether all goods of a delivery have come back, some of them by lot.
+    /// Returns whether all goods of a delivery have come back, some of them in lots that the model and the core remember differently.
     pub(super) fn is_returned_by_lot(&self, delivery: u64) -> bool {
-        let mut returns = self.values.returns.matched.iter().filter(|it| it.0 == delivery && it.1.lot.is_some());
+        let mut returns =
+            self.values.returns.matched.iter().filter(|it| it.0 == delivery && it.1.lot.is_some() == (self.level < 5));
         returns.any(|(_, goods)| self.values.costs.quantity(goods.list(), |it| it.is(Label::of_event(delivery))) == 0)
     }
 

@@ -62,11 +62,21 @@ pub(super) struct ClosingEntries {
     pub inferred: Vec<u64>,
 }
 
+/// What identifies a closing entry, or an ordinary one.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Mark {
+    Metadata,
+    /// An operator's `MarkClosingEntry`.
+    Closing,
+    Ordinary,
+}
+
 /// A possible closing entry, with its captures and reversals.
 #[derive(Debug, Default)]
 struct Entry {
     /// The first event, if the entry has no mark.
     inferred: Option<Sequence>,
+    /// The accounts that must be revenue, expense or equity accounts. Empty if an operator has marked the entry.
     accounts: BTreeSet<AccountId>,
     /// The amounts that fall in the report's period.
     totals: Totals,
@@ -89,20 +99,20 @@ pub(super) async fn find(queries: &Queries, key: &ReportKey, balances: &[Balance
     sum_closable(&queries.reads, entries).await
 }
 
-/// Returns whether each marked entry is a closing entry as of the event `last`, by the entry's first event.
-fn read_marks(reading: &HistoryReader, last: Sequence) -> Result<BTreeMap<Sequence, bool>, ReadFault> {
+/// Returns the mark of each entry as of the event `last`, by the entry's first event.
+fn read_marks(reading: &HistoryReader, last: Sequence) -> Result<BTreeMap<Sequence, Mark>, ReadFault> {
     let mut marks = BTreeMap::new();
     let by_metadata = HistoryKey::CommandMetadata(METADATA_VALUE.into());
     for_each_record(reading, Scan::forward(reading, by_metadata, Sequence(1)..=last), |record| {
         if mark_of(record) == Some(METADATA_VALUE) && record.view().starts_entry() {
-            marks.insert(record.sequence, true);
+            marks.insert(record.sequence, Mark::Metadata);
         }
         Ok(())
     })?;
     for_each_record(reading, Scan::forward(reading, HistoryKey::ClosingMarks, Sequence(1)..=last), |record| {
         for body in record.view().bodies() {
             if let EventBody::ClosingEntryMarked(mark) = body {
-                marks.insert(mark.first, !mark.ordinary);
+                marks.insert(mark.first, if mark.ordinary { Mark::Ordinary } else { Mark::Closing });
             }
         }
         Ok(())
@@ -115,7 +125,7 @@ fn read_marks(reading: &HistoryReader, last: Sequence) -> Result<BTreeMap<Sequen
 fn read_entries(reading: &HistoryReader, emptying: Vec<Sequence>, key: &ReportKey) -> Result<Vec<Entry>, ReadFault> {
     let ReportKey { last, period, is_effective, .. } = *key;
     let marks = read_marks(reading, last)?;
-    let marked = marks.iter().filter(|(_, is_closing)| **is_closing).map(|(first, _)| (*first, None));
+    let marked = marks.iter().filter(|(_, mark)| **mark != Mark::Ordinary).map(|(first, _)| (*first, None));
     let unmarked = emptying.into_iter().filter(|first| !marks.contains_key(first)).map(|first| (first, Some(first)));
     let mut entries = Vec::new();
     for (first, inferred) in marked.chain(unmarked) {
@@ -131,6 +141,9 @@ fn read_entries(reading: &HistoryReader, emptying: Vec<Sequence>, key: &ReportKe
                 .bodies()
                 .filter_map(|it| if let EventBody::LegChanged(leg) = it { Some(leg.credit) } else { None });
             entry.accounts.extend(payees);
+        }
+        if marks.get(&first) == Some(&Mark::Closing) {
+            entry.accounts.clear();
         }
         entries.extend((!entry.totals.is_empty()).then_some(entry));
     }

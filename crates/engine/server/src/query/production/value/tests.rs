@@ -97,7 +97,13 @@ impl Shop {
         let order = pb::PlacePurchaseOrder { plant_id: PLANT, location_id, supplier_account_id, number, lines };
         let purchase_id = self.send(Body::PlacePurchaseOrder(order));
         let receipt = Some(pb::PurchaseReceipt { from_account_id: OUTSIDE, lot: String::new() });
-        self.send(Body::ReceivePurchase(pb::ReceivePurchase { purchase_id, quantity, receipt }));
+        self.send(Body::ReceivePurchase(pb::ReceivePurchase {
+            purchase_id,
+            quantity,
+            receipt,
+            earlier_receipt_sequence: 0,
+            refuse_ambiguous: false,
+        }));
         self.send(Body::ClosePurchase(pb::ClosePurchase { purchase_id }));
         let (quantity, lot) = (self.random.between(1, self.quantity().unsigned_abs()), String::new());
         self.send(Body::IssueStock(pb::IssueStock {
@@ -106,6 +112,7 @@ impl Shop {
             quantity,
             to_account_id: OUTSIDE,
             lot,
+            order_line: None,
         }));
     }
 

@@ -1,0 +1,113 @@
+//! Models the demand lines of deliveries from feature level 5. Each original has a stack of its units, and an undo moves the
+//! top ones to a stack of its own.
+
+use std::collections::BTreeMap;
+
+use counterfoil_core::event::DeliveredLine;
+use counterfoil_core::types::{AssetId, PlanId, PlanLineId, Quantity};
+
+use super::Model;
+use super::undo::Original;
+
+/// The first feature level at which a delivery keeps its lines.
+pub const FINAL_LINES: u32 = 5;
+
+/// Units of one event that have the same line.
+#[derive(Debug, Clone, Copy)]
+pub struct Run {
+    /// The line, and the event that created it. `None` for units in excess of all demand.
+    line: Option<(PlanId, PlanLineId, u64)>,
+    units: u64,
+    /// Whether the event's other units have other lines.
+    is_mixed: bool,
+}
+
+#[derive(Debug, Clone, Default)]
+pub struct Stack {
+    runs: Vec<Run>,
+    /// Whether the units have reopened their lines, instead of filling them.
+    has_reopened: bool,
+    /// Whether they have reopened lines of an event whose units were mixed.
+    pub is_part: bool,
+}
+
+#[derive(Debug, Clone, Default)]
+pub struct Filled {
+    pub stacks: BTreeMap<(Original, AssetId), Stack>,
+    /// The units that undos have taken from each stack, latest on top.
+    undone: BTreeMap<(Original, AssetId), Stack>,
+    /// The last event that ended each line.
+    pub ended: BTreeMap<(PlanId, PlanLineId), u64>,
+}
+
+impl Stack {
+    /// Removes up to `units` from the top, and returns them, top first.
+    fn pop(&mut self, mut units: u64) -> Vec<Run> {
+        let mut taken = Vec::new();
+        while let Some(run) = self.runs.pop_if(|_| units > 0) {
+            let part = units.min(run.units);
+            units -= part;
+            taken.push(Run { units: part, ..run });
+            self.runs.extend((run.units > part).then(|| Run { units: run.units - part, ..run }));
+        }
+        taken
+    }
+}
+
+impl Filled {
+    /// Adds the `units` of an event, which have changed `lines`.
+    pub fn push(&mut self, key: (Original, AssetId), units: u64, lines: &[DeliveredLine], has_reopened: bool) {
+        let lines: Vec<_> = lines.iter().filter(|it| it.product == key.1).collect();
+        let excess = units - lines.iter().map(|it| it.quantity.0).sum::<u64>();
+        let is_mixed = lines.len() + usize::from(excess > 0) > 1;
+        let run = |it: &&DeliveredLine| {
+            let created = self.ended.get(&(it.plan, it.line)).copied().unwrap_or(0);
+            Run { line: Some((it.plan, it.line, created)), units: it.quantity.0, is_mixed }
+        };
+        let mut runs: Vec<_> = lines.iter().map(run).collect();
+        runs.insert(if has_reopened { 0 } else { runs.len() }, Run { line: None, units: excess, is_mixed });
+        let stack = self.stacks.entry(key).or_default();
+        stack.runs.extend(runs.into_iter().filter(|run| run.units > 0));
+        stack.has_reopened = has_reopened;
+    }
+}
+
+/// The result of an undo.
+pub struct Undone {
+    pub lines: Vec<DeliveredLine>,
+    pub has_filled: bool,
+    pub is_part: bool,
+}
+
+impl Model {
+    /// Undoes the top units of an original.
+    pub(super) fn undo_units(&mut self, key: (Original, AssetId), units: u64) -> Option<Undone> {
+        let filled = &mut self.deliveries.filled;
+        let stack = filled.stacks.get_mut(&key)?;
+        let (runs, has_filled) = (stack.pop(units), stack.has_reopened);
+        let is_part = runs.iter().any(|run| run.is_mixed);
+        if !has_filled {
+            filled.undone.entry(key).or_default().runs.extend(&runs);
+        }
+        let mut lines = Vec::new();
+        for Run { line, units, .. } in runs {
+            let ended = &self.deliveries.filled.ended;
+            let Some((plan, line, _)) = line.filter(|it| ended.get(&(it.0, it.1)).copied().unwrap_or(0) == it.2) else {
+                continue;
+            };
+            let delivered = self.open_plan_mut(plan).delivered.entry(line).or_default();
+            *delivered = if has_filled { *delivered + units } else { *delivered - units };
+            let (quantity, delivered) = (Quantity(units), Quantity(*delivered));
+            lines.push(DeliveredLine { plan, line, product: key.1, quantity, delivered });
+        }
+        Some(Undone { is_part: is_part && !lines.is_empty(), lines, has_filled })
+    }
+
+    /// Puts a payment's last refunded units back, so that they can be refunded again.
+    pub(super) fn restore_units(&mut self, key: (Original, AssetId), units: u64) {
+        let filled = &mut self.deliveries.filled;
+        if let Some(undone) = filled.undone.get_mut(&key) {
+            filled.stacks.get_mut(&key).expect("the units came from it").runs.extend(undone.pop(units));
+        }
+    }
+}
