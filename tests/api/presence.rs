@@ -198,6 +198,31 @@ async fn a_command_changes_only_the_settings_that_it_gives() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_new_row_starts_from_the_values_that_applied_without_it() {
+    let (cluster, web) = HttpClient::start(1).await;
+    set_up(cluster.only()).await;
+    stock(cluster.only()).await;
+    let client = client_at(cluster.only(), 5);
+    let default_rates = json!({ "tier": "gold", "rates": { "makerFee": 10, "takerFee": 20 } });
+    assert_eq!(execute(&web, 5, "setFeeTier", &default_rates).await.0, StatusCode::OK);
+    let tier = json!({ "tier": "gold", "marketId": MARKET, "rates": { "makerFee": 5 } });
+    let centre = json!({ "plantId": PLANT, "workCentre": "SAW", "capacity": { "days": [{ "onDay": 9 }] } });
+    let policy = json!({ "plantId": PLANT, "itemId": WHEEL, "policy": { "maximum": "90" } });
+    for (kind, request, setting, expected) in [
+        ("setFeeTier", tier, "/feeTierSet/rates/takerFee", json!(20)),
+        ("setWorkCentre", centre, "/workCentreSet/capacity/secondsPerDay", json!(28_800)),
+        ("setStockPolicy", policy, "/stockPolicySet/policy/reorderPoint", json!("12")),
+    ] {
+        let (_, response) = execute(&web, 5, kind, &request).await;
+        let sequence = response["result"]["position"]["sequence"].as_str().unwrap().parse().unwrap();
+        let recorded =
+            serde_json::to_value(schema::reflect(&client.record_events(sequence).await.unwrap()[0])).unwrap();
+        assert_eq!(recorded.pointer(setting), Some(&expected), "{recorded}");
+    }
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn json_refuses_a_zero_that_would_mean_something_else() {
     let (cluster, web) = HttpClient::start(1).await;
     set_up(cluster.only()).await;

@@ -4,6 +4,7 @@ The rules come from the manual. They read no command, and share no code with the
 """
 
 from corrections import Corrections
+from documents import Documents
 from journal import Findings, Record
 from production import Production
 from recorder import Step
@@ -29,8 +30,12 @@ UNDOS = (
     "material return",
     "undone completion",
 )
+DOCUMENTS = {"invoice", *(f"cancelled {kind}" for kind in ("RECEIPT", "ISSUE", "ADJUSTMENT", "COUNT", "SCRAP", "MOVE"))}
 CASES = (
-    COMMANDS | {"late price correction"} | {f"{extent} {undo}" for extent in ("whole", "partial", "repeated") for undo in UNDOS}
+    COMMANDS
+    | DOCUMENTS
+    | {"late price correction"}
+    | {f"{extent} {undo}" for extent in ("whole", "partial", "repeated") for undo in UNDOS}
 )
 
 
@@ -42,12 +47,13 @@ class Checker:
         self.production = Production(self.undos)
         self.value = Value(self.undos)
         self.corrections = Corrections(self.value)
+        self.documents = Documents(self.findings)
         self.commands: set[str] = set()
 
     def check(self, step: Step) -> None:
         self.findings.sequence = step.sequence
         for record in map(Record, step.records):
-            for rules in (self.stock, self.undos, self.production, self.value, self.corrections):
+            for rules in (self.stock, self.undos, self.production, self.value, self.corrections, self.documents):
                 rules.apply(record)
             if record.moves:
                 self.findings.require(step.succeeded, "a rejected command moves nothing", record.moves)
@@ -57,4 +63,4 @@ class Checker:
 
     def missing_cases(self) -> set[str]:
         """Returns the kinds of command and undo that have not moved a unit yet."""
-        return CASES - self.commands - self.undos.seen - self.corrections.seen
+        return CASES - self.commands - self.undos.seen - self.corrections.seen - self.documents.seen

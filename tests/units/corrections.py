@@ -33,7 +33,7 @@ class Corrections:
 
     def apply(self, record: Record) -> None:
         changes = changes_of(record)
-        if record.is_correction and not record.moves:
+        if record.is_correction and record.all("tradeSettled") and not record.moves:
             self.check(record, changes)
         self.purchases = {trade: it for trade, it in self.purchases.items() if self.follow(it, record, changes)}
         trades = record.all("trade", "tradeSettled")

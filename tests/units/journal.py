@@ -70,12 +70,12 @@ class Record:
 
     @property
     def is_correction(self) -> bool:
-        return bool(self.all("tradeCancelled") and self.all("tradeSettled"))
+        return bool(self.all("tradeCancelled") and self.all("tradeSettled") or self.all("priceCorrected"))
 
     @property
     def is_undo(self) -> bool:
         kinds = ("transferReversed", "legReversed", "tradeCancelled", "RETURN", "materialsReturned", "completionUndone")
-        return bool(self.all(*kinds) or self.returned_delivery)
+        return bool(self.all(*kinds, "CANCELLATION") or self.returned_delivery)
 
 
 @dataclass

@@ -31,7 +31,7 @@ def start_run(binary: Path, directory: Path, seed: int, steps: int, is_level_3: 
     transcript = directory / "steps.jsonl"
     with DevCluster(binary, directory, size=1, options=["--bare"]) as cluster:
         with contextlib.closing(Recorder(cluster)) as recorder, transcript.open("w") as output:
-            for count, step in enumerate(play(recorder, seed, has_refund_rpc=not is_level_3, overdue=overdue), 1):
+            for count, step in enumerate(play(recorder, seed, is_current=not is_level_3, overdue=overdue), 1):
                 print(json.dumps({"sequence": step.sequence, "command": step.command, "records": step.records}), file=output)
                 checker.check(step)
                 if count >= steps // 2 and not is_level_3:

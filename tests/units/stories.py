@@ -17,9 +17,9 @@ Story = Generator[Json, Step, None]
 CONCURRENT_STORIES = 4
 
 
-def play(recorder: Recorder, seed: int, has_refund_rpc: bool, overdue: set[str]) -> Iterator[Step]:
+def play(recorder: Recorder, seed: int, is_current: bool, overdue: set[str]) -> Iterator[Step]:
     """Executes commands for as long as the caller iterates. Prefers stories for the cases that it puts in `overdue`."""
-    stories = Stories(seed, recorder.steps, has_refund_rpc)
+    stories = Stories(seed, recorder.steps, is_current)
     yield from map(recorder.execute, stories.opening_stock())
     waiting = stories.shuffled()
     running: dict[Story, Step | None] = {}
@@ -37,10 +37,11 @@ def play(recorder: Recorder, seed: int, has_refund_rpc: bool, overdue: set[str])
 
 
 class Stories:
-    def __init__(self, seed: int, steps: list[Step], has_refund_rpc: bool) -> None:
+    def __init__(self, seed: int, steps: list[Step], is_current: bool) -> None:
         self.random = random.Random(seed)
         self.steps = steps
-        self.has_refund_rpc = has_refund_rpc
+        # Whether the node has the RPCs and commands that release 86b1b5a does not.
+        self.is_current = is_current
         self.turns: Counter[str] = Counter()
         self.today = int(time.time() // 86_400)
         self.lot_numbers = (f"N{number}" for number in itertools.count(1))
@@ -54,6 +55,7 @@ class Stories:
             deck += [self.work_order(backflush) for backflush in (False, True)]
             deck += [self.delivery(), self.delivery(), self.purchase(), self.purchase(), self.receipts(), self.housekeeping()]
             deck += [self.quarantine(), self.expiry(), self.late_price()]
+            deck += [self.mistakes(), self.invoice()] if self.is_current else []
             self.random.shuffle(deck)
             yield from deck
 
@@ -69,6 +71,8 @@ class Stories:
             "receiveStock": self.receipts,
         }
         stories |= dict.fromkeys(("undone completion", "salvage", "releaseWorkOrder"), lambda: self.work_order(backflush=True))
+        stories |= dict.fromkeys(("RECEIPT", "ISSUE", "ADJUSTMENT", "COUNT", "SCRAP", "MOVE"), self.mistakes)
+        stories["invoice"] = self.invoice
         wanted = [story for name, story in stories.items() if any(case.endswith(name) for case in cases)]
         return self.random.choice(wanted)() if wanted and self.chance(0.8) else None
 
@@ -142,7 +146,7 @@ class Stories:
         if receiver in (CUSTOMER, DEALER) and self.chance(0.5):
             yield self.customer_return(step, receiver, item, 1)
         for amount in self.portions("transfer", quantity):
-            if self.alternate("refund") and self.has_refund_rpc:
+            if self.alternate("refund") and self.is_current:
                 yield {"refundTransfer": {"transferId": original, "amount": amount}}
             else:
                 yield {"reverseTransfer": {"originalId": original, "transfer": leg(receiver, sender, item, amount)}}
@@ -371,6 +375,36 @@ class Stories:
         goods = {"assetId": held["assetId"], "quantity": held["quantity"], "lot": self.random.choice(["", held["lot"]])}
         yield {"moveStock": {"fromLocationId": held["accountId"], "toLocationId": receiver, **goods}}
         yield {"revalueStock": {"plantId": 1, "itemId": held["assetId"], "addedValue": self.price(), "reason": "FREIGHT"}}
+
+    def mistakes(self) -> Story:
+        """Cancels each kind of movement. Other stories may use its goods in between."""
+        for kind in ("receiveGoods", "issueStock", "scrapStock", "adjustStock", "countStock", "moveStock"):
+            held = self.holding()
+            location, goods = held["accountId"], {"assetId": held["assetId"], "lot": held["lot"]}
+            stock = {**goods, "locationId": location}
+            other = self.random.choice([account for account in LOCATIONS if account != location])
+            body = {
+                "receiveGoods": self.receipt(location, held["assetId"])["receiveGoods"],
+                "issueStock": {**stock, "lot": "", "quantity": 3, "toAccountId": self.random.choice([CUSTOMER, DEALER])},
+                "scrapStock": {**stock, "quantity": 1, "reason": "CHECK"},
+                "adjustStock": {**stock, "difference": self.random.choice([-1, 2]), "reason": "CHECK"},
+                "countStock": {**stock, "counted": held["quantity"] + self.random.choice([-1, 2]), "reason": "CHECK"},
+                "moveStock": {**goods, "fromLocationId": location, "toLocationId": other, "quantity": held["quantity"]},
+            }[kind]
+            step = yield {kind: body}
+            for event in step.records[-1]["events"] if step.succeeded else []:
+                if "stockMoved" in event:
+                    yield {"cancelMovement": {"movementSequence": event["sequence"], "reason": "TYPO"}}
+
+    def invoice(self) -> Story:
+        item = self.random.choice(list(PARTS))
+        step = yield self.receipt(STORE, item)
+        if self.alternate("delivery before the invoice"):
+            yield {"issueStock": {"locationId": STORE, "assetId": item, "quantity": 2, "toAccountId": CUSTOMER}}
+        for _ in range(2):
+            price = {"amount": self.price(), "perQuantity": 1}
+            yield {"correctPrice": {"receiptSequence": step.sequence, "price": price, "reason": "INV-1"}}
+        yield {"cancelMovement": {"movementSequence": step.sequence, "reason": "TYPO"}}
 
     def quarantine(self) -> Story:
         held = self.holding(HOLDERS)

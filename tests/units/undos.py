@@ -40,12 +40,16 @@ class Undos:
         self.findings = stock.findings
         self.originals: defaultdict[tuple, Original] = defaultdict(Original)
         self.seen: set[str] = set()
+        # The records of receipts and supplier returns, by event.
+        self.documents: dict[int, Record] = {}
         # The originals of the latest record's undos.
         self.undone: list[Original] = []
 
     def apply(self, record: Record) -> None:
         self.undone = []
         for event in record.events:
+            if event.kind == "RECEIPT" or event.kind == "RETURN":
+                self.documents[event.sequence] = record
             if event.kind == "tradeSettled" and (corrected := event.body.get("correctsTradeId")):
                 self.originals["trade", event.body["tradeId"]] = self.originals["trade", corrected]
             if event.moves:
@@ -75,9 +79,22 @@ class Undos:
                 self.take_return(self.originals["event", record.returned_delivery], event)
             case "RECEIPT" if receipt := record.body("purchaseReceived"):
                 self.remember(event, "purchase", receipt["purchase"]["purchaseId"])
+            case "CANCELLATION":
+                self.cancel(event)
             case "RETURN":
                 purchase = record.body("purchaseReturned")["purchase"]["purchaseId"]
                 self.take("supplier return", self.originals["purchase", purchase], event.moves)
+
+    def cancel(self, event: Event) -> None:
+        """Restores the units that are left to undo. `Cancellations` checks the units that moved."""
+        cancelled = event.body["cancelledSequence"]
+        record = self.documents.get(cancelled)
+        if record and (returned := record.body("purchaseReturned")):
+            self.originals["purchase", returned["purchase"]["purchaseId"]].units += lots_of(event.moves)
+        elif record and record.returned_delivery:
+            self.originals["event", record.returned_delivery].units += lots_of(event.moves)
+        else:
+            self.originals["event", cancelled].remove(lots_of(event.moves))
 
     def remember(self, event: Event, *key: object) -> None:
         self.originals[key].units += lots_of(event.moves)

@@ -351,7 +351,7 @@ numbered! {
         UnknownMovement = 202,
         /// The movement has been cancelled.
         MovementCancelled = 203,
-        /// A later movement has used the goods or their cost, or has counted them. Cancel that one first.
+        /// A later command has used, counted or repriced the goods. Cancel that movement first, or post the opposite one.
         LaterMovementStands = 204,
         /// The movement precedes feature level 5, or too many later movements have followed it.
         MovementTooOld = 205,

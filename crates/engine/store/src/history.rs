@@ -41,6 +41,7 @@ impl History for StoredHistory<'_> {
         let key = match topic {
             ValueTopic::Stock(plant, item, cause) => HistoryKey::Value(plant, item, ValueStage::Stock, cause),
             ValueTopic::WorkOrder(order) => HistoryKey::WorkOrder(order),
+            ValueTopic::MatchingCount(location, item) => HistoryKey::MatchingCounts(location, item),
         };
         drop(self.recorder.catch_up());
         self.index.first_from(key, after.plus(1), READ_AHEAD_EVENTS)

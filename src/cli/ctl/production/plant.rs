@@ -38,8 +38,8 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Set a plant's working calendar, replacing the previous one and its holidays. A plant without a calendar works
-    /// every day
+    /// Set a plant's working calendar. At API level 5, an omitted option keeps its value. A plant without a calendar
+    /// works every day
     Calendar {
         /// Plant name or id
         plant: String,
@@ -58,8 +58,8 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Set the capacity of a work centre (a machine or group of machines), replacing any earlier --hours and --on
-    /// values. By default, a work centre has the plant's working hours
+    /// Set the capacity of a work centre (a machine or group of machines). At API level 5, an omitted option keeps its
+    /// value. By default, a work centre has the plant's working hours
     WorkCentre(capacity::WorkCentre),
     /// Show a plant
     Get {
@@ -90,8 +90,12 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             };
             context.execute(key, Body::DefinePlant(plant)).await
         }
-        Verb::Calendar { plant, weekdays, mut holidays, no_holidays, seconds_per_day, key } => {
+        Verb::Calendar { plant, weekdays, mut holidays, no_holidays, mut seconds_per_day, key } => {
             let plant_id = context.names.plant(&plant).await?.plant_id;
+            if context.keeps("--seconds-per-day") {
+                let plant = context.client.call(&api::GetPlantRequest { plant_id, consistency: None }).await?.plant;
+                seconds_per_day = plant.map_or(seconds_per_day, |it| it.seconds_per_day);
+            }
             holidays.sort_unstable();
             holidays.dedup();
             let weekdays = weekdays.iter().fold(0, |days, day| days | 1 << day);

@@ -8,8 +8,8 @@ use crate::proto::api_level::Change;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Set an item's stock policy for a plant or a location: its stock levels and replenishment source. This replaces
-    /// the whole previous policy
+    /// Set an item's stock policy for a plant or a location: its stock levels and replenishment source. At API level 5,
+    /// an omitted option keeps its value; below it, the command replaces the whole policy
     Keep(Keep),
     /// List the stock policies of a plant and its locations
     Policies(List),

@@ -7,6 +7,7 @@ use crate::client::amounts::format_percent;
 use crate::client::api::{self, command::Body};
 use crate::client::names::Market;
 use crate::client::notation::{self, NotationError};
+use crate::proto::api_level::Change;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -115,7 +116,8 @@ async fn set(
     let (market_id, unit_fees) = match &entry.market {
         Some(market) => {
             let market = context.names.market(market).await?;
-            (market.market.market_id, unit_fees.parse(&market, api::UnitFees::default())?)
+            let current = kept_unit_fees(context, &entry.tier, market.market.market_id).await?;
+            (market.market.market_id, unit_fees.parse(&market, current)?)
         }
         None if *unit_fees == UnitFeeOptions::default() => (0, None),
         None => return Err(CliError::usage("--market", "is required for fees that are amounts of its quote asset")),
@@ -129,6 +131,19 @@ async fn set(
     context
         .execute(key, Body::SetFeeTier(api::SetFeeTier { tier: entry.tier, market_id, rates, unit_fees, clear }))
         .await
+}
+
+/// Returns the values of the fees per unit whose options are omitted.
+async fn kept_unit_fees(context: &Context, tier: &str, market_id: u32) -> Result<api::UnitFees, CliError> {
+    if !context.has(Change::FieldPresence) {
+        return Ok(api::UnitFees::default());
+    }
+    let tiers = context.client.call(&api::ListFeeTiersRequest::default()).await?.tiers;
+    Ok(tiers
+        .iter()
+        .find(|it| it.tier == tier && it.market_id == market_id)
+        .and_then(|it| it.unit_fees)
+        .unwrap_or_default())
 }
 
 fn print_rates(response: &api::GetFeeRatesResponse, market: &Market) -> Result<(), CliError> {

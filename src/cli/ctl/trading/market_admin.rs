@@ -40,7 +40,7 @@ pub enum Verb {
         #[arg(long)]
         corrects_first_price: bool,
     },
-    /// Set or show how auctions end. Setting any rule resets the rules that you omit to their defaults
+    /// Set or show how auctions end. At API level 5, an omitted rule keeps its value; below it, the rule gets its default
     AuctionRules(Rules),
 }
 

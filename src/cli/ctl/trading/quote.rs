@@ -79,19 +79,19 @@ pub struct Protect {
     /// the quote asset
     #[arg(long)]
     asset: String,
-    /// Sum of purchases and sales that triggers the protection
+    /// Sum of purchases and sales that triggers the protection, or `none`
     #[arg(long, value_name = "AMOUNT", group = "limits")]
     traded_max: Option<String>,
-    /// Difference between purchases and sales that triggers the protection
+    /// Difference between purchases and sales that triggers the protection, or `none`
     #[arg(long, value_name = "AMOUNT", group = "limits")]
     net_max: Option<String>,
     /// Remove the protection for this asset
     #[arg(long, group = "limits", conflicts_with_all = ["traded_max", "net_max", "block"])]
     none: bool,
-    /// Length of a window, such as 500ms
+    /// Length of a window, such as 500ms. At API level 5, the default applies only to a new protection
     #[arg(long, value_name = "DURATION", default_value = "1s", value_parser = notation::milliseconds::<u32>)]
     window: u32,
-    /// Time for which new quotes are rejected. Without this option, they are rejected until `quote reset`
+    /// Time for which new quotes are rejected. With 0, they are rejected until `quote reset`
     #[arg(long, value_name = "DURATION", value_parser = notation::milliseconds::<u32>)]
     block: Option<u32>,
     #[command(flatten)]
@@ -156,16 +156,29 @@ fn side(text: &str, market: &Market) -> Result<(Option<u64>, u64), CliError> {
 
 async fn set_protection(context: &mut Context, protect: Protect) -> Result<(), CliError> {
     let asset = context.names.asset(&protect.asset).await?;
-    let limit = |option, text: Option<String>| text.map_or(Ok(0), |text| positive(option, &text, asset.scale));
+    let is_removed = |text: &Option<String>| text.as_deref() == Some("none");
+    let limit = |option, text: &Option<String>| match text {
+        Some(amount) if !is_removed(text) => positive(option, amount, asset.scale),
+        _ => Ok(0),
+    };
+    let account_id = context.account(&protect.account).await?;
+    let mut window_ms = protect.window;
+    if context.keeps("--window") {
+        let quotes = context.client.call(&api::GetQuotesRequest { account_id, ..Default::default() }).await?;
+        let current = quotes.protections.iter().filter_map(|it| it.limits).find(|it| it.asset_id == asset.asset_id);
+        window_ms = current.filter(|_| !protect.none).map_or(window_ms, |it| it.window_ms);
+    }
     let set = api::SetQuoteProtection {
-        account_id: context.account(&protect.account).await?,
+        account_id,
         asset_id: asset.asset_id,
-        window_ms: protect.window,
-        traded_max: limit("--traded-max", protect.traded_max)?,
-        net_max: limit("--net-max", protect.net_max)?,
+        window_ms,
+        traded_max: limit("--traded-max", &protect.traded_max)?,
+        net_max: limit("--net-max", &protect.net_max)?,
         block_ms: protect.block.unwrap_or(0),
         clear: context.cleared(api::ClearedSettings {
             all: protect.none,
+            traded_max: is_removed(&protect.traded_max),
+            net_max: is_removed(&protect.net_max),
             block_ms: protect.block == Some(0),
             ..Default::default()
         }),

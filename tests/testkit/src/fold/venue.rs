@@ -317,7 +317,7 @@ impl Fold {
     pub(super) fn note_overdrafts(&mut self, record: &Record, command: Option<&Command>) {
         let allows_deficit = match command.map(|command| &command.body) {
             Some(Body::Transaction(new)) => new.allow_deficit,
-            Some(Body::ReverseTransaction(_) | Body::ReverseTransfer(_)) => self.level >= 5,
+            Some(Body::ReverseTransaction(_) | Body::ReverseTransfer(_) | Body::CancelTrade(_)) => self.level >= 5,
             _ => false,
         };
         let holds_earnings = |account| {

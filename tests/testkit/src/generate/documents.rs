@@ -21,8 +21,11 @@ fn recent_movement(rng: &mut Rng, fold: &Fold) -> Sequence {
 
 impl Generator {
     /// Sometimes lets a production command name its document, or replaces it with a correction.
-    pub(super) fn name_documents(&self, mut body: Body, rng: &mut Rng, fold: &Fold) -> Body {
-        if fold.level < DOCUMENTS_SINCE || !rng.chance(25) {
+    pub(super) fn name_documents(&self, mut body: Body, rng: &Rng, fold: &Fold) -> Body {
+        // A separate stream, so that a seed gives the same other commands at every feature level.
+        let rng = &mut Rng::new(!rng.clone().next());
+        let percent = if matches!(body, Body::SetWorkOrder(_)) { 80 } else { 25 };
+        if fold.level < DOCUMENTS_SINCE || !rng.chance(percent) {
             return body;
         }
         let reason = Code::new("TYPO").expect("a code");

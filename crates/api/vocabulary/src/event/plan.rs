@@ -66,6 +66,8 @@ record! {
         3 => pub is_final: bool,
         /// For an undo: whether other units of the original may have other lines.
         4 => pub is_part: bool,
+        /// For an undo: the number of each line's first unit among the units that moved. The other units changed no line.
+        5 => pub first_units: Vec<u64>,
     }
 }
 

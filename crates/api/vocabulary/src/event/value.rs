@@ -121,21 +121,34 @@ impl<'a> RecordView<'a> {
     }
 }
 
-/// A list of events that a late cost follows.
+/// A list of events that a late cost or a cancellation follows.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ValueTopic {
     /// The events that report a change of a plant's stock of an item, for one cause.
     Stock(PlantId, AssetId, StockCause),
     /// The events of a work order.
     WorkOrder(WorkOrderId),
+    /// The counts of an item in a location that found no difference, and so changed no value.
+    MatchingCount(AccountId, AssetId),
 }
 
 impl ValueTopic {
     /// Returns the topics that list an event.
     #[inline]
     pub fn of(body: &EventBody) -> impl Iterator<Item = Self> {
-        let order = body.work_order().map(|order| Self::WorkOrder(order.id));
-        body.value_changes().iter().filter_map(ValueChange::topic).chain(order)
+        let own = match body {
+            EventBody::StockMoved(it) => it.is_matching_count().then_some(Self::MatchingCount(it.location, it.asset)),
+            _ => body.work_order().map(|order| Self::WorkOrder(order.id)),
+        };
+        body.value_changes().iter().filter_map(ValueChange::topic).chain(own)
+    }
+}
+
+impl super::StockMoved {
+    /// Returns whether this is a count that found no difference.
+    #[must_use]
+    pub fn is_matching_count(&self) -> bool {
+        self.kind == StockMoveKind::Count && self.quantity.0 == 0
     }
 }
 

@@ -31,7 +31,11 @@ impl<P: BooksHooks> LedgerOf<P> {
             && asset.kind == AssetKind::Currency
             && !P::is_item(self, asset.id)
             && balance.is_none_or(|it| it.may_issue.is_none())
-            && amount.0 > self.own_funds(account, asset.id).max(0)
+            && amount.0
+                > self
+                    .own_funds(account, asset.id)
+                    .saturating_add(balance.map_or(0, |it| it.balance.credit_limit.0))
+                    .max(0)
             && P::caller_may_run_deficit(self, account, cx)
     }
 

@@ -35,14 +35,6 @@ impl Share {
         })
     }
 
-    /// Adds another leg, unless the total would exceed an amount, whose products fit in 128 bits.
-    fn add(&mut self, other: Self) {
-        if self.total + other.total <= i64::MAX.into() {
-            self.captured += other.captured;
-            self.total += other.total;
-        }
-    }
-
     /// Returns whether this share is the smaller one. It may be rounded down only against a leg in the same asset, because
     /// one unit of another asset can be worth any amount.
     fn is_behind(&self, other: &Self) -> bool {
@@ -116,34 +108,12 @@ impl<P: BooksHooks> LedgerOf<P> {
         let captures = || legs.iter().map(|(_, leg)| leg).zip(amounts.iter().copied());
         let binding: Vec<[Share; 2]> = captures()
             .filter(|(leg, amount)| self.binds_other_legs(leg, *amount, cx))
-            .map(|(leg, amount)| self.share_of_payment(leg, amount, captures(), cx))
+            .map(|(leg, amount)| Share::after(leg, amount))
             .collect();
         let is_behind =
             |own: [Share; 2]| binding.iter().any(|other| own[0].is_behind(&other[0]) || own[1].is_behind(&other[1]));
         let mut behind = captures().filter(|(leg, amount)| is_behind(Share::after(leg, *amount)));
         behind.find(|(leg, _)| !P::caller_may_trade(self, leg.credit, cx)).map(|(leg, _)| leg.leg)
-    }
-
-    /// Returns the share of a leg that binds others. The sources of one payment count together, so that a capture can take
-    /// from them in order.
-    fn share_of_payment<'a>(
-        &self,
-        leg: &Pending,
-        amount: Amount,
-        captures: impl Iterator<Item = (&'a Pending, Amount)>,
-        cx: &Context<'_>,
-    ) -> [Share; 2] {
-        let is_source = |other: &Pending| {
-            (other.credit, other.asset) == (leg.credit, leg.asset)
-                && other.leg != leg.leg
-                && self.has(Rule::NarrowGuards)
-                && !P::caller_may_trade(self, other.debit, cx)
-        };
-        let mut shares = Share::after(leg, amount);
-        for (source, amount) in captures.filter(|(other, _)| is_source(other)) {
-            shares.iter_mut().zip(Share::after(source, amount)).for_each(|(share, more)| share.add(more));
-        }
-        shares
     }
 
     /// Returns whether the other legs must keep up with the capture of this one. They need not if the caller is its payer,

@@ -2,9 +2,11 @@
 
 use super::Ledger;
 use crate::command::{
-    Body, Command, DefineItem, DescribeItem, SetAccountAsset, SetAuctionRules, SetCalendar, SetPriceBands,
-    SetRateLimits, SetStockPolicy, SetTradingLimits, SetWorkCentre, Setting, UpdateItem,
+    Body, Capacity, Command, DefineItem, DescribeItem, FeeRates, SetAccountAsset, SetAuctionRules, SetCalendar,
+    SetFeeTier, SetPriceBands, SetRateLimits, SetStockPolicy, SetTradingLimits, SetWorkCentre, Setting, StockPolicy,
+    UnitFees, UpdateItem,
 };
+use crate::production::records::Item;
 use crate::types::Amount;
 
 impl Ledger {
@@ -24,7 +26,7 @@ impl Ledger {
         merged
     }
 
-    /// Returns the command that would set the current values of a command's settings, unless there are none yet.
+    /// Returns the command that would set the values of a command's settings that apply now, unless there are none.
     fn current_settings(&self, body: &Body) -> Option<Body> {
         Some(match body {
             Body::SetAccountAsset(set) => {
@@ -47,7 +49,14 @@ impl Ledger {
                 Body::SetAuctionRules(SetAuctionRules { market: set.market, rules, seed })
             }
             Body::SetFeeTier(set) => {
-                Body::SetFeeTier(Box::new(self.fee_tiers().find(|it| (it.tier, it.market) == (set.tier, set.market))?))
+                let row = |market| self.fee_tiers().find(|it| (it.tier, it.market) == (set.tier, market));
+                // Without a row of its own, the tier pays its default rates, or else the market's.
+                let of_market = || {
+                    let market = self.market(set.market?)?;
+                    let rates = Some(FeeRates { maker: market.maker_fee, taker: market.taker_fee });
+                    Some(SetFeeTier { rates, unit_fees: UnitFees::default(), ..**set })
+                };
+                Body::SetFeeTier(Box::new(row(set.market).or_else(|| row(None)).or_else(of_market)?))
             }
             Body::SetQuoteProtection(set) => {
                 let current = self.quote_protections(set.account).find(|it| it.limits.asset == set.asset)?;
@@ -58,12 +67,20 @@ impl Ledger {
                 Body::SetRateLimits(Box::new(SetRateLimits { limits, ..**set }))
             }
             Body::SetStockPolicy(set) => {
-                let (_, policy) = self.stock_policies(set.key..=set.key).next()?;
-                Body::SetStockPolicy(Box::new(SetStockPolicy { key: set.key, policy: Some(*policy) }))
+                let own = self.stock_policies(set.key..=set.key).next().map(|(_, policy)| *policy);
+                let of_item = || {
+                    let Item { safety_stock, reorder_point, .. } =
+                        *self.item(set.key.item).filter(|_| set.key.location.is_none())?;
+                    Some(StockPolicy { safety_stock, reorder_point, ..StockPolicy::default() })
+                };
+                Body::SetStockPolicy(Box::new(SetStockPolicy { key: set.key, policy: Some(own.or_else(of_item)?) }))
             }
             Body::SetWorkCentre(set) => {
-                let (_, capacity) = self.work_centres(set.key.plant).find(|(name, _)| *name == set.key.name)?;
-                Body::SetWorkCentre(Box::new(SetWorkCentre { key: set.key, capacity: Some(capacity.clone()) }))
+                let own = self.work_centres(set.key.plant).find(|(name, _)| *name == set.key.name);
+                let of_plant =
+                    Capacity { seconds_per_day: self.calendar(set.key.plant)?.seconds_per_day, days: Vec::new() };
+                let capacity = Some(own.map_or(of_plant, |(_, capacity)| capacity.clone()));
+                Body::SetWorkCentre(Box::new(SetWorkCentre { key: set.key, capacity }))
             }
             Body::SetCalendar(set) => {
                 Body::SetCalendar(SetCalendar { holidays: self.calendar(set.plant)?.holidays.clone(), ..*set })

@@ -109,8 +109,9 @@ impl<P: PlantsHooks> LedgerOf<P> {
         }
         self.plants.transit.is_clean_return = !lots.iter().any(|it| self.lot_terms(asset, it.number).is_blocked());
         lots.into_iter().for_each(|part| self.plants.transit.queue_return(to, asset, part));
+        self.plants.transit.restores_ages = true;
         self.put_goods(back, cx);
-        self.plants.transit.is_clean_return = false;
+        (self.plants.transit.is_clean_return, self.plants.transit.restores_ages) = (false, false);
         self.cancel_value(&movement, &value);
         if let Some(restored) = purchase {
             self.restore_purchase(restored, cx);

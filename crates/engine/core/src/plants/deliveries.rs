@@ -171,10 +171,12 @@ impl<P: PlantsHooks> LedgerOf<P> {
     /// Reports demand that was delivered or restored, unless there is nothing to report.
     pub(super) fn emit_demand(&mut self, delivers: bool, demand: DemandDelivered, cx: &mut Context<'_>) {
         let event = if delivers { EventBody::DemandDelivered } else { EventBody::DemandRestored };
-        let DemandDelivered { lines, movement, mut undone, is_final, is_part } = demand;
+        let DemandDelivered { lines, movement, mut undone, is_final, is_part, first_units } = demand;
+        let mut first_units = first_units.chunks(DemandDelivered::LINES_MAX);
         let without_lines = (lines.is_empty() && undone.is_some()).then_some(&lines[..]);
         for lines in lines.chunks(DemandDelivered::LINES_MAX).chain(without_lines) {
-            let part = DemandDelivered { lines: lines.to_vec(), movement, undone: undone.take(), is_final, is_part };
+            let (lines, first_units) = (lines.to_vec(), first_units.next().unwrap_or_default().to_vec());
+            let part = DemandDelivered { lines, movement, undone: undone.take(), is_final, is_part, first_units };
             self.emit(event(Box::new(part)), cx);
         }
     }

@@ -1,14 +1,15 @@
 //! The demand lines that a return, a reversal or a cancellation reopens: exactly those that its original filled.
 //!
 //! The original's record lists them, so the state keeps nothing. A delivery's units are numbered in the order in which they
-//! filled their lines, with the excess last, and an undo takes the last units that are left. An undo lists its lines in the
-//! opposite order, so that undoing it fills them again, even if other deliveries have filled them since.
+//! filled their lines, with the excess last, and an undo takes the last units that are left. An undo records which of its
+//! units changed which line, so that undoing it fills them again, even if other deliveries have filled them since.
 //!
 //! Deliveries below feature level 5 have [allocations](super::allocations) instead.
 
 use std::ops::Range;
 
 use super::hooks::PlantsHooks;
+use super::plans::PlanEntry;
 use super::undo::PlantsStep;
 use crate::base::{Context, LedgerOf, PieceKey};
 use crate::command::{IssueStock, OrderLine, ReceiveStock};
@@ -17,17 +18,26 @@ use crate::figures::Figure;
 use crate::rejection::Rejection;
 use crate::rules::Rule;
 use crate::state::Table;
-use crate::types::{AssetId, PlanState, Quantity, Sequence};
+use crate::types::{AccountId, AssetId, PlanState, Quantity, Sequence};
 
 /// The maximum number of a trade's versions that an undo reads.
 const VERSIONS_MAX: usize = 1 << 10;
+
+/// A line, and the number of its first unit.
+#[derive(Debug, Clone, Copy)]
+struct NumberedLine {
+    line: DeliveredLine,
+    first_unit: u64,
+}
 
 /// The lines of the units that an undo takes back from one event.
 #[derive(Debug, Clone)]
 pub(crate) struct UndoneLines {
     original: Sequence,
     /// The lines, last unit first.
-    lines: Vec<DeliveredLine>,
+    lines: Vec<NumberedLine>,
+    /// The number of units that the undo takes from later events, before these.
+    pub units_before: u64,
     /// Whether the original reopened the lines, so that the undo fills them.
     fills: bool,
     /// Whether the original's units have several lines, or a line and an excess.
@@ -45,7 +55,9 @@ impl UndoneLines {
         moved: u64,
         units: Range<u64>,
     ) -> Option<Self> {
-        let mut undone = Self { original, lines: Vec::new(), fills: false, is_mixed: false, undoes_part: false };
+        let mut undone =
+            Self { original, lines: Vec::new(), units_before: 0, fills: false, is_mixed: false, undoes_part: false };
+        let mut on_lines = 0;
         for body in record.bodies() {
             if let EventBody::DemandDelivered(demand) | EventBody::DemandRestored(demand) = body
                 && demand.is_final
@@ -53,21 +65,23 @@ impl UndoneLines {
             {
                 undone.fills = matches!(body, EventBody::DemandRestored(_));
                 undone.undoes_part = demand.is_part;
-                undone.lines.extend(demand.lines.iter().filter(|line| line.product == item));
+                for (index, &line) in demand.lines.iter().enumerate().filter(|(_, line)| line.product == item) {
+                    let first_unit = demand.first_units.get(index).copied().unwrap_or(on_lines);
+                    undone.lines.push(NumberedLine { line, first_unit });
+                    on_lines += line.quantity.0;
+                }
             }
         }
         if undone.lines.is_empty() {
             return None;
         }
-        let excess = moved.saturating_sub(undone.lines.iter().map(|line| line.quantity.0).sum());
-        undone.is_mixed = undone.lines.len() > 1 || excess > 0;
-        let mut start = if undone.fills { excess } else { 0 };
-        for line in &mut undone.lines {
-            let end = start + line.quantity.0;
-            line.quantity.0 = end.min(units.end).saturating_sub(start.max(units.start));
-            start = end;
+        undone.is_mixed = undone.lines.len() > 1 || moved > on_lines;
+        for NumberedLine { line, first_unit } in &mut undone.lines {
+            let end = (*first_unit + line.quantity.0).min(units.end);
+            line.quantity.0 = end.saturating_sub(units.start.max(*first_unit));
+            *first_unit = units.end - end;
         }
-        undone.lines.retain(|line| line.quantity.0 > 0);
+        undone.lines.retain(|it| it.line.quantity.0 > 0);
         undone.lines.reverse();
         Some(undone)
     }
@@ -102,6 +116,28 @@ impl<P: PlantsHooks> LedgerOf<P> {
         Ok(())
     }
 
+    /// Returns whether a movement between these accounts may have filled or reopened a line that still exists. Only an undo
+    /// that cannot read its original calls this.
+    #[cold]
+    pub(crate) fn may_have_changed_lines(&self, accounts: [AccountId; 2], item: AssetId) -> bool {
+        let plans = &self.plants.plans;
+        let has_line = |entry: &PlanEntry| {
+            let is_own = |[location, other]: [AccountId; 2]| {
+                self.plant_at(location).is_some_and(|plant| plant.id == entry.plan.plant)
+                    && entry.customer.is_none_or(|it| it == other || self.plants.is_location(it))
+            };
+            (is_own(accounts) || is_own([accounts[1], accounts[0]]))
+                && entry
+                    .lines
+                    .values()
+                    .map(|at| &plans.lines[*at])
+                    .any(|it| it.line.product == item && it.delivered.0 > 0)
+        };
+        self.has(Rule::DocumentsRecorded)
+            && self.is_item(item)
+            && plans.by_id.values().any(|at| has_line(&plans.entries[*at]))
+    }
+
     /// Notes that the next event creates a line, or ends it. A new line does not inherit the deliveries of its number.
     pub(super) fn set_line_start(&mut self, line: OrderLine, is_new: bool) {
         let start = (is_new && self.has(Rule::DocumentsRecorded)).then(|| self.next_sequence());
@@ -118,12 +154,17 @@ impl<P: PlantsHooks> LedgerOf<P> {
     /// Reopens or fills the lines that still exist, for the event `movement`.
     pub(crate) fn undo_lines(&mut self, undone: &[UndoneLines], movement: Sequence, cx: &mut Context<'_>) {
         let Some(fills) = undone.first().map(|it| it.fills) else { return };
-        let mut lines = Vec::new();
-        for part in undone {
-            lines.extend(part.lines.iter().filter_map(|line| self.undo_line(part.original, *line, fills)));
-        }
         let is_part = undone.iter().any(|it| it.is_mixed);
-        self.emit_demand(fills, DemandDelivered { lines, movement, undone: None, is_final: true, is_part }, cx);
+        let mut demand = DemandDelivered { movement, is_final: true, is_part, ..DemandDelivered::default() };
+        for part in undone {
+            for NumberedLine { line, first_unit } in &part.lines {
+                if let Some(changed) = self.undo_line(part.original, *line, fills) {
+                    demand.lines.push(changed);
+                    demand.first_units.push(part.units_before + first_unit);
+                }
+            }
+        }
+        self.emit_demand(fills, demand, cx);
     }
 
     fn undo_line(&mut self, original: Sequence, undone: DeliveredLine, fills: bool) -> Option<DeliveredLine> {

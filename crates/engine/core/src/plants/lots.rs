@@ -61,6 +61,8 @@ pub struct LotTransit {
     /// having received a possibly blocked lot, so it does not cause later receipts from that supplier to be
     /// quarantined until that lot is blocked.
     pub is_clean_return: bool,
+    /// Whether the lots that go back in the next event regain the ages in `returned_lots`, instead of the sender's.
+    pub restores_ages: bool,
     /// The lots to quarantine after the next event.
     to_quarantine: Vec<(AssetId, Code, Cause)>,
 }
@@ -160,14 +162,15 @@ impl<P: PlantsHooks> LedgerOf<P> {
                 self.plants.send(posting, Some((part.number, part.since)), part.quantity, None);
             } else {
                 let slot = self.plants.lots.find(balance, part.number).expect("the sender's lots were checked");
-                self.send_stored(balance, slot, posting, part.quantity);
+                let since = self.plants.transit.restores_ages.then_some(part.since);
+                self.send_stored(balance, slot, posting, part.quantity, since);
             }
             left -= part.quantity;
         }
         let named = self.plants.transit.named(posting.asset);
         for slot in self.plants.lots.in_issue_order(balance, named, left).collect::<Vec<_>>() {
             let part = left.min(self.plants.lots.entries()[slot].quantity.0);
-            self.send_stored(balance, slot, posting, part);
+            self.send_stored(balance, slot, posting, part, None);
             left -= part;
         }
         if left > 0 {
@@ -178,7 +181,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
         }
     }
 
-    fn send_stored(&mut self, balance: Slot, slot: Slot, posting: &Posting, quantity: u64) {
+    fn send_stored(&mut self, balance: Slot, slot: Slot, posting: &Posting, quantity: u64, since: Option<Sequence>) {
         let lot = self.plants.lots.entries()[slot];
         let left = lot.quantity.0.checked_sub(quantity).expect("the lot has the units");
         self.touch(Table::Lot, slot);
@@ -188,7 +191,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
         } else if !injected_bugs::is_active(Bug::LotNotReduced) {
             self.set_lot_quantity(balance, slot, Quantity(left));
         }
-        self.plants.send(posting, Some((lot.number, lot.since)), quantity, None);
+        self.plants.send(posting, Some((lot.number, since.unwrap_or(lot.since))), quantity, None);
     }
 
     fn set_lot_quantity(&mut self, balance: Slot, slot: Slot, quantity: Quantity) {

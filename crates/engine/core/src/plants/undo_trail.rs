@@ -24,6 +24,8 @@ use crate::venue::UndoneEvent;
 pub(crate) struct UndoTrail {
     /// The numbers of the units whose event has not been added yet.
     missing: Range<u64>,
+    /// The number of units whose events have been added.
+    found: u64,
     /// The units' lots, last moved first. Empty if the asset is not lot-tracked.
     pub lots: Vec<LotPortion>,
     /// The demand lines that the units changed, last moved first.
@@ -74,8 +76,12 @@ impl UndoTrail {
             self.costs.extend(recorded_costs(record, event, posting.asset, units.into()));
             self.delivery = undone_delivery(record, event, self.missing.clone());
             let own = self.missing.start.saturating_sub(moved.start)..self.missing.end.min(moved.end) - moved.start;
-            self.lines.extend(UndoneLines::of(record, event, posting.asset, moved.end - moved.start, own));
+            if let Some(mut lines) = UndoneLines::of(record, event, posting.asset, moved.end - moved.start, own) {
+                lines.units_before = self.found;
+                self.lines.push(lines);
+            }
         }
+        self.found += units;
         let mut end = moved.end;
         for lot in record.lot_moves(event).iter().rev().filter(|lot| is_own(lot)) {
             let start = end.saturating_sub(lot.quantity.0);

@@ -73,6 +73,11 @@ fn largest_version(
 }
 
 impl<P: PlantsHooks> LedgerOf<P> {
+    /// Returns whether the original of an undo was delivered below feature level 5, so that the state has its lines.
+    pub(crate) fn has_allocations(&self, change: &DemandChange) -> bool {
+        self.plants.allocations.has_original_of(&change.shipment)
+    }
+
     /// Returns whether a movement of an asset to or from an account can change demand.
     pub(crate) fn affects_demand(&self, account: AccountId, asset: AssetId) -> bool {
         self.plant_of(account).is_ok_and(|plant| self.plants.counts_deliveries((asset, plant.id)))

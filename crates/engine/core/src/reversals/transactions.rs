@@ -282,8 +282,15 @@ impl<P: VenueHooks + PlantsHooks> LedgerOf<P> {
         if read.is_err() && cx.history().entered(original, cx.effects).is_none() {
             latest = latest.max(oldest_read);
         }
-        // Money can be refunded without the records of a hold's earlier captures, but lots cannot be guessed.
-        if legs.iter().zip(&trails).any(|(leg, trail)| !trail.is_complete() && self.moves_lots(leg)) {
+        // Money can be refunded without the records of a hold's earlier captures, but lots and demand lines cannot be guessed.
+        let requires_records = |(leg, trail): (&&LegTotals, &UndoTrail)| {
+            let LegChanged { debit, credit, asset, .. } = leg.latest;
+            let has_allocations =
+                || self.demand_of_leg(reverse, leg, trail).is_some_and(|it| self.has_allocations(&it));
+            !trail.is_complete()
+                && (self.moves_lots(leg) || !has_allocations() && self.may_have_changed_lines([debit, credit], asset))
+        };
+        if legs.iter().zip(&trails).any(requires_records) {
             read?;
             if is_unknown.iter().zip(legs).any(|(is_unknown, leg)| *is_unknown && self.moves_lots(leg)) {
                 return Err(Rejection::HistoryArchived);

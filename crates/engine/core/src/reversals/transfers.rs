@@ -85,7 +85,11 @@ impl<P: VenueHooks + PlantsHooks> LedgerOf<P> {
             true
         });
         // Without the record, a position's cost becomes an estimate, but lots and demand cannot be guessed.
-        if is_tracked || [left.debit, left.credit].into_iter().any(|it| self.affects_demand(it, left.asset)) {
+        let accounts = [left.debit, left.credit];
+        if is_tracked
+            || accounts.into_iter().any(|it| self.affects_demand(it, left.asset))
+            || read.is_err() && self.may_have_changed_lines(accounts, left.asset)
+        {
             read?;
         }
         Ok(trail)

@@ -130,7 +130,7 @@ impl Pair {
         self.compare_balances();
     }
 
-    fn raise(&mut self, to: u32) {
+    pub fn raise(&mut self, to: u32) {
         let first = self.bench.records.len();
         self.bench.raise(to);
         let record = self.bench.records[first].clone();
@@ -223,7 +223,7 @@ fn bodies(record: &Record) -> Vec<EventBody> {
             }
             EventBody::LotsMoved(lots) => lots.ages.clear(),
             EventBody::DemandDelivered(it) | EventBody::DemandRestored(it) => {
-                (it.is_final, it.is_part) = (false, false)
+                (it.is_final, it.is_part, it.first_units) = (false, false, Vec::new());
             }
             EventBody::PurchaseReceived(it) => (it.receipts, it.has_ended) = (None, false),
             _ => {}

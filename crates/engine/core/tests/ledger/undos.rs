@@ -41,9 +41,9 @@ impl History {
 }
 
 /// Returns the number of summarised deliveries that could be undone, and the number that could not.
-fn undo_old_deliveries(level: u32, seed: u64) -> [usize; 2] {
+fn undo_old_deliveries(delivered_at: u32, level: u32, seed: u64) -> [usize; 2] {
     let mut rng = Rng::new(seed);
-    let mut history = History::new(level);
+    let mut history = History::new(delivered_at);
     SETUP.split([';', '\n']).for_each(|line| assert_eq!(history.run(line), None));
     for delivery in 0..DELIVERIES {
         // Orders are due roughly in sequence. In every third history, the first one is due last.
@@ -52,9 +52,12 @@ fn undo_old_deliveries(level: u32, seed: u64) -> [usize; 2] {
         assert_eq!(history.run(&format!("sell SO for WEST to ann 1: {quantity} CART due {due}")), None);
         assert_eq!(history.run(&format!("transfer shelf ann {quantity} CART as t{delivery}")), None);
     }
+    if level > delivered_at {
+        history.pair.raise(level);
+    }
     let mut counts = [0; 2];
     for delivery in (0..SUMMARISED).step_by(3) {
-        history.pair.model.deliveries.is_summary_ambiguous = level < 5 || seed.is_multiple_of(3);
+        history.pair.model.deliveries.is_summary_ambiguous = level < 5 || delivered_at < 5 && seed.is_multiple_of(3);
         let rejection = history.run(&format!("reverse t{delivery} ann shelf {} CART", rng.between(1, 2)));
         assert!(matches!(rejection, None | Some(Rejection::DemandRefilled)), "{rejection:?}");
         history.pair.model.deliveries.is_summary_ambiguous = false;
@@ -65,18 +68,23 @@ fn undo_old_deliveries(level: u32, seed: u64) -> [usize; 2] {
     counts
 }
 
-/// The core summarises a receiver's oldest deliveries, and the model keeps them all.
+/// At level 4, the core summarises a receiver's oldest deliveries, and the model keeps them all.
 #[test]
 fn undoing_a_summarised_delivery_reopens_the_right_line() {
     for seed in 0..HISTORIES {
-        let [undone, rejected] = undo_old_deliveries(LEVEL_NEWEST, seed);
+        let [undone, rejected] = undo_old_deliveries(4, LEVEL_NEWEST, seed);
         assert_eq!(if seed.is_multiple_of(3) { undone } else { rejected }, 0, "seed {seed}");
     }
 }
 
 #[test]
 fn a_summarised_delivery_cannot_be_undone_at_level_4() {
-    assert_eq!(undo_old_deliveries(4, 1)[0], 0);
+    assert_eq!(undo_old_deliveries(4, 4, 1)[0], 0);
+}
+
+#[test]
+fn a_delivery_of_the_newest_level_can_be_undone_however_old_it_is() {
+    assert_eq!(undo_old_deliveries(LEVEL_NEWEST, LEVEL_NEWEST, 0)[1], 0);
 }
 
 #[test]
@@ -112,7 +120,7 @@ receive shelf 5 GLUE from customer lot A; lot GLUE B expires 17000; transfer she
 #[test]
 #[should_panic(expected = "the model does not predict")]
 fn a_command_that_the_model_does_not_predict_fails_the_comparison() {
-    let mut history = History::new(LEVEL_NEWEST);
+    let mut history = History::new(4);
     let lines = "\
 asset USD 2; asset GLUE 0 material; account house; account bank issuer; account works issuer; account shelf; account bob
 item GLUE buy tracked; plant WEST production works scrap works adjustment works at shelf; market GLUE/USD

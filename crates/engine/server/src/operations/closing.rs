@@ -55,8 +55,9 @@ async fn check_states(operation: &Operation, request: &CloseIncomeRequest, legs:
         let account = operation.get_account(pb::GetAccountRequest { account_id, consistency: None }).await?.account;
         if let Some(pb::Account { name, .. }) = account.filter(|it| it.state() == pb::AccountState::Closed) {
             let date = &request.through_date;
-            let message =
-                format!("includes {name}, which has a balance on {date} and has been closed: use narrower prefixes");
+            let message = format!(
+                "includes {name}, which has a balance on {date} and has been closed: use narrower prefixes, or post the entry with the metadata entry=closing-entry"
+            );
             return Err(invalid("name_prefix", Reason::NotAllowed, message));
         }
     }

@@ -181,6 +181,9 @@ pub fn for_each_history(record: RecordView<'_>, mut note: impl FnMut(HistoryKey,
             EventBody::StockMoved(moved) if let Some(original) = moved.cancels => {
                 note(HistoryKey::CancellationOf(original.sequence), sequence);
             }
+            EventBody::StockMoved(count) if count.is_matching_count() => {
+                note(HistoryKey::MatchingCounts(count.location, count.asset), sequence);
+            }
             EventBody::LotSet(set) => note(HistoryKey::Lot(set.terms.asset, set.terms.number.into()), sequence),
             EventBody::LotsResolved(it) => for_each_draw(record, it, |key| note(key, sequence)),
             EventBody::StockValued(valued) => for_each_value(valued, |key| note(key, sequence)),

@@ -103,6 +103,8 @@ pub enum HistoryKey {
     ClosingMarks,
     /// The event that cancelled this stock movement.
     CancellationOf(Sequence),
+    /// The counts of an item in a location that found no difference.
+    MatchingCounts(AccountId, AssetId),
 }
 
 impl HistoryKey {

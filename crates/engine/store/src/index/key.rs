@@ -164,6 +164,9 @@ impl From<HistoryKey> for KeyBytes {
             HistoryKey::UnpostedLegsOf(account) => Self::new(50).with(&account.0.to_be_bytes()),
             HistoryKey::ClosingMarks => Self::new(51),
             HistoryKey::CancellationOf(movement) => Self::new(52).with(&movement.0.to_be_bytes()),
+            HistoryKey::MatchingCounts(location, item) => {
+                Self::new(53).with(&location.0.to_be_bytes()).with(&item.0.to_be_bytes())
+            }
             HistoryKey::Lot(asset, number) => Self::new(17).with(&asset.0.to_be_bytes()).with(&number.0.to_be_bytes()),
         }
     }

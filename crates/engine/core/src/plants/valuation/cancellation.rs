@@ -135,8 +135,6 @@ impl<P: PlantsHooks> LedgerOf<P> {
         journal: &Journal<'_>,
     ) -> Result<(), Obstacle> {
         let own: Valuation = value.changes.iter().filter(|it| stock_of(it) == key).map(|it| it.change).sum();
-        // The average is rounded to the currency's smallest unit.
-        let is_at_average = (self.estimate(key, own.quantity.abs()).value - own.value.abs()).abs() <= 1;
         let follows_late_prices = value.own_layers.is_some() && movement.record.taken_layers().next().is_none();
         let is_estimate = |list| {
             let mut own = self.plants.values.layers(list).iter().filter(|it| it.reference.event == movement.event);
@@ -145,10 +143,10 @@ impl<P: PlantsHooks> LedgerOf<P> {
         let kind = movement.moved.kind;
         let has_own_cost = kind == StockMoveKind::Return
             || own.quantity > 0 && !kind.is_write_off() && !value.own_layers.is_some_and(is_estimate);
-        // Whether the average would now be another without the movement.
+        // Whether the average could now be another without the movement. An equal one proves nothing: a price can be corrected.
         let mut has_changed_average = has_own_cost;
         let mut obstacle = None;
-        for event in self.later_changes(key, movement.record.last_sequence(), journal)? {
+        for event in self.later_changes(key, movement, journal)? {
             let later = journal.record(event).filter(|_| !journal.is_exhausted()).ok_or(Rejection::MovementTooOld)?;
             let later = later.view();
             if journal.is_void(later) {
@@ -160,11 +158,9 @@ impl<P: PlantsHooks> LedgerOf<P> {
                 has_changed_average |= costing == Costing::OwnCost;
                 depends |= match costing {
                     Costing::OwnCost => false,
-                    // Such goods have taken the movement's cost, so an equal average shows nothing.
-                    Costing::Estimate if has_own_cost => true,
-                    Costing::Estimate | Costing::Withdrawal => has_changed_average && !is_at_average,
-                    Costing::LatePrice => !follows_late_prices && !is_at_average,
-                    Costing::Revaluation => !is_at_average,
+                    Costing::Estimate | Costing::Withdrawal => has_changed_average,
+                    Costing::LatePrice => !follows_late_prices,
+                    Costing::Revaluation => true,
                 };
             }
             obstacle = depends.then_some(later.sequence).or(obstacle);
@@ -172,16 +168,17 @@ impl<P: PlantsHooks> LedgerOf<P> {
         obstacle.map_or(Ok(()), |later| Err(Obstacle::Later(later)))
     }
 
-    /// Returns the events that have changed a stock after an event, oldest first.
+    /// Returns the events that have changed or confirmed a stock since a movement, oldest first.
     fn later_changes(
         &self,
         key: StockKey,
-        after: Sequence,
+        movement: &Movement<'_>,
         journal: &Journal<'_>,
     ) -> Result<BTreeSet<Sequence>, Rejection> {
-        let mut events = BTreeSet::new();
-        for (cause, _) in self.plants.values.totals_of(key, ValueStage::Stock) {
-            let topic = ValueTopic::Stock(key.plant, key.item, cause);
+        let (mut events, after) = (BTreeSet::new(), movement.record.last_sequence());
+        let changes = self.plants.values.totals_of(key, ValueStage::Stock).map(|(cause, _)| cause);
+        let counts = [movement.moved.from, movement.moved.to].map(|it| ValueTopic::MatchingCount(it, key.item));
+        for topic in changes.map(|cause| ValueTopic::Stock(key.plant, key.item, cause)).chain(counts) {
             let later = std::iter::successors(journal.next_event(topic, after), |it| journal.next_event(topic, *it));
             events.extend(later.take(Journal::RECORDS_MAX as usize));
         }
@@ -199,8 +196,11 @@ impl<P: PlantsHooks> LedgerOf<P> {
         for key in value.changes.iter().map(stock_of).collect::<BTreeSet<_>>() {
             let own = || value.changes.iter().filter(|it| stock_of(it) == key);
             own().for_each(|it| values.note(key, ValueStage::Stock, it.cause, -it.change));
-            // The last known average stays, because that of the cancelled goods must not become an estimate.
             let (stock, change) = (values.stocks.edit(key), -own().map(|it| it.change).sum::<Valuation>());
+            // Neither the cancelled goods nor a cancelled withdrawal that emptied the stock may leave an estimate.
+            if stock.held.quantity <= 0 && change.quantity > 0 {
+                stock.last = Valuation::default();
+            }
             stock.include_cost(change);
             stock.held += change;
             stock.costs = stock.costs.filter(|_| stock.held.quantity > 0);

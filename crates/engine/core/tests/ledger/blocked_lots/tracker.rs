@@ -341,7 +341,10 @@ impl Tracker {
             let (total, quantity) = (line.required.0 * order.done(), order.quantity.0);
             let due = if order.backflush { total.div_ceil(quantity) } else { total / quantity };
             for _ in contents.consumed.iter().filter(|unit| is_own(unit)).count()..due as usize {
-                let worst = take(&mut contents.unconsumed, |unit| is_own(unit) && block_of(lots, unit).is_some());
+                // From feature level 5, a unit that was issued in time may be used after its lot has expired.
+                let blocks = |block| fold.level < 5 || block != "expired";
+                let worst =
+                    take(&mut contents.unconsumed, |unit| is_own(unit) && block_of(lots, unit).is_some_and(blocks));
                 blocked.extend(worst);
                 contents.consumed.extend(worst.or_else(|| take(&mut contents.unconsumed, is_own)));
             }

@@ -127,8 +127,10 @@ fn check_indication(
         return counters.see("order for another auction cancelled");
     }
     assert_eq!(ended.price.map(|price| (price, ended.quantity)), indication, "{record:?}");
-    // The indication does not foresee that a seller's proceeds overflow or exceed its position limit.
-    if events.iter().any(|body| is_cancelled(body, &[CancelReason::OutOfRange, CancelReason::PositionLimit])) {
+    // The indication does not foresee that a seller's proceeds overflow or exceed its position limit, or that a fill triggers
+    // a quote protection (docs/guides/market-making.md).
+    let unforeseen = [CancelReason::OutOfRange, CancelReason::PositionLimit, CancelReason::QuoteProtection];
+    if events.iter().any(|body| is_cancelled(body, &unforeseen)) {
         return;
     }
     let mut traded = 0;

@@ -389,7 +389,7 @@ impl Model {
         }
         for (original, (item, units)) in original.into_iter().flat_map(|it| totals.iter().map(move |total| (it, total)))
         {
-            self.deliveries.filled.push((original, *item), *units, &lines, false);
+            self.deliveries.filled.push((original, *item), *units, &lines);
         }
         lines
     }
@@ -553,9 +553,7 @@ impl Model {
         let quantity = (units.end - units.start).unsigned_abs();
         if let Some((item, undone)) = item.and_then(|item| Some((item, self.undo_units((original, item), quantity)?))) {
             let reversal = (self.deliveries.originals[&movement].0.expect("a reversal is an original"), item);
-            let filled = &mut self.deliveries.filled;
-            filled.push(reversal, quantity, &undone.lines, !undone.has_filled);
-            filled.stacks.get_mut(&reversal).expect("it was just added").is_part = undone.is_part;
+            self.deliveries.filled.stacks.insert(reversal, undone.stack);
             return (!undone.lines.is_empty()).then(|| demand_event(undone.has_filled, undone.lines, movement, None));
         }
         let Effect { receiver, source, delivers, related } = *self.deliveries.effects.get(&original)?;
@@ -576,5 +574,5 @@ impl Model {
 
 fn demand_event(delivers: bool, lines: Vec<DeliveredLine>, movement: u64, undone: Option<UndoneDelivery>) -> EventBody {
     let event = if delivers { EventBody::DemandDelivered } else { EventBody::DemandRestored };
-    event(Box::new(DemandDelivered { lines, movement: Sequence(movement), undone, is_final: false, is_part: false }))
+    event(Box::new(DemandDelivered { lines, movement: Sequence(movement), undone, ..Default::default() }))
 }

@@ -55,8 +55,8 @@ impl Stack {
 }
 
 impl Filled {
-    /// Adds the `units` of an event, which have changed `lines`.
-    pub fn push(&mut self, key: (Original, AssetId), units: u64, lines: &[DeliveredLine], has_reopened: bool) {
+    /// Adds the `units` of a delivery, which have filled `lines`.
+    pub fn push(&mut self, key: (Original, AssetId), units: u64, lines: &[DeliveredLine]) {
         let lines: Vec<_> = lines.iter().filter(|it| it.product == key.1).collect();
         let excess = units - lines.iter().map(|it| it.quantity.0).sum::<u64>();
         let is_mixed = lines.len() + usize::from(excess > 0) > 1;
@@ -65,10 +65,9 @@ impl Filled {
             Run { line: Some((it.plan, it.line, created)), units: it.quantity.0, is_mixed }
         };
         let mut runs: Vec<_> = lines.iter().map(run).collect();
-        runs.insert(if has_reopened { 0 } else { runs.len() }, Run { line: None, units: excess, is_mixed });
+        runs.push(Run { line: None, units: excess, is_mixed });
         let stack = self.stacks.entry(key).or_default();
         stack.runs.extend(runs.into_iter().filter(|run| run.units > 0));
-        stack.has_reopened = has_reopened;
     }
 }
 
@@ -76,7 +75,8 @@ impl Filled {
 pub struct Undone {
     pub lines: Vec<DeliveredLine>,
     pub has_filled: bool,
-    pub is_part: bool,
+    /// The undo's own units.
+    pub stack: Stack,
 }
 
 impl Model {
@@ -84,23 +84,25 @@ impl Model {
     pub(super) fn undo_units(&mut self, key: (Original, AssetId), units: u64) -> Option<Undone> {
         let filled = &mut self.deliveries.filled;
         let stack = filled.stacks.get_mut(&key)?;
-        let (runs, has_filled) = (stack.pop(units), stack.has_reopened);
+        let (mut runs, has_filled) = (stack.pop(units), stack.has_reopened);
         let is_part = runs.iter().any(|run| run.is_mixed);
         if !has_filled {
             filled.undone.entry(key).or_default().runs.extend(&runs);
         }
         let mut lines = Vec::new();
-        for Run { line, units, .. } in runs {
+        for run in &mut runs {
             let ended = &self.deliveries.filled.ended;
-            let Some((plan, line, _)) = line.filter(|it| ended.get(&(it.0, it.1)).copied().unwrap_or(0) == it.2) else {
-                continue;
-            };
+            run.line = run.line.filter(|it| ended.get(&(it.0, it.1)).copied().unwrap_or(0) == it.2);
+            let (Some((plan, line, _)), units) = (run.line, run.units) else { continue };
             let delivered = self.open_plan_mut(plan).delivered.entry(line).or_default();
             *delivered = if has_filled { *delivered + units } else { *delivered - units };
             let (quantity, delivered) = (Quantity(units), Quantity(*delivered));
             lines.push(DeliveredLine { plan, line, product: key.1, quantity, delivered });
         }
-        Some(Undone { is_part: is_part && !lines.is_empty(), lines, has_filled })
+        let is_mixed = !lines.is_empty() && runs.len() > 1;
+        runs.iter_mut().for_each(|run| run.is_mixed = is_mixed);
+        let stack = Stack { runs, has_reopened: !has_filled, is_part: is_part && !lines.is_empty() };
+        Some(Undone { lines, has_filled, stack })
     }
 
     /// Puts a payment's last refunded units back, so that they can be refunded again.

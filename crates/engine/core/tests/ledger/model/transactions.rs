@@ -79,10 +79,10 @@ impl Leg {
     }
 
     /// Returns what the leg must have posted to keep up with another. That is rounded up if their assets differ.
-    fn due_beside(&self, others: &[Self], post: &PostTransaction) -> i128 {
-        let exact = i128::from(self.posted + self.held) * others.iter().map(|it| it.captured_after(post)).sum::<i128>();
-        let whole = others.iter().map(|it| i128::from(it.posted + it.held)).sum::<i128>().max(1);
-        if self.asset == others[0].asset { exact / whole } else { (exact + whole - 1) / whole }
+    fn due_beside(&self, other: &Self, post: &PostTransaction) -> i128 {
+        let exact = i128::from(self.posted + self.held) * other.captured_after(post);
+        let whole = i128::from(other.posted + other.held).max(1);
+        if self.asset == other.asset { exact / whole } else { (exact + whole - 1) / whole }
     }
 
     /// Returns the amount that a reversal takes back.
@@ -168,21 +168,11 @@ impl Model {
         let legs = self.held_legs(post.transaction)?;
         check_count(&post.amounts, &legs)?;
         for leg in legs.iter().filter(|leg| self.level >= UNDO_RULES && !self.may_trade(leg.credit)) {
-            let keeps_up = |leg: Leg, others: &[Leg]| leg.due_beside(others, post) <= leg.captured_after(post);
+            let keeps_up = |leg: Leg, other: Leg| leg.due_beside(&other, post) <= leg.captured_after(post);
             let rest = |leg: &Leg| Leg { posted: 0, ..*leg };
             let takes_from_others = |it: &&Leg| it.listed(&post.amounts) != Some(0) && !self.may_trade(it.debit);
             let mut others = legs.iter().filter(|other| self.level < 5 || takes_from_others(other));
-            let is_fair = others.all(|other| {
-                // The sources of one payment count together.
-                let is_source = |it: &&Leg| {
-                    it.number == other.number
-                        || self.level >= 5
-                            && (it.credit, it.asset) == (other.credit, other.asset)
-                            && !self.may_trade(it.debit)
-                };
-                let sources: Vec<Leg> = legs.iter().filter(is_source).copied().collect();
-                keeps_up(*leg, &sources) && keeps_up(rest(leg), &sources.iter().map(rest).collect::<Vec<_>>())
-            });
+            let is_fair = others.all(|other| keeps_up(*leg, *other) && keeps_up(rest(leg), rest(other)));
             require(is_fair, Rejection::CaptureOutOfProportion, Some(leg.number))?;
         }
         let change = if post.keep_pending { LegChange::Captured } else { LegChange::Settled };

@@ -99,6 +99,8 @@ pub struct Oracle {
     named_lot: Option<Code>,
     /// The lots that each event has moved. Those of a correction count for its original trade.
     moved_lots: BTreeMap<Sequence, BTreeSet<Code>>,
+    /// The account that sent each item in each event.
+    senders: BTreeMap<(Sequence, AssetId), AccountId>,
     /// The units that came back from each account without a known lot.
     unmatched: BTreeMap<(AssetId, AccountId), i128>,
     /// The predicted changes of the current record.
@@ -301,6 +303,9 @@ impl Oracle {
         let (sequence, body, postings) = event;
         let original = SettledTrade::of(sequence, record.stamp.time, body).map_or(sequence, |it| it.original);
         self.moved_lots.entry(original).or_default().extend(record.view().lot_moves(sequence).iter().map(|it| it.lot));
+        for debit in postings.iter().filter(|it| it.amount.0 < 0) {
+            self.senders.entry((original, debit.asset)).or_insert(debit.account);
+        }
         (self.lot, self.named_lot) = match body {
             EventBody::StockMoved(moved) => (only_lot(record, moved), moved.lot),
             _ => (None, None),
@@ -548,8 +553,10 @@ impl Oracle {
         let list = self.received.entry(key).or_default();
         let newest_is_priced = list.iter().rfind(|it| it.goods.quantity > 0).is_some_and(|it| it.kind == Kind::Priced);
         let (mut claimed, mut left) = (Vec::new(), quantity);
+        let takes_any = fold.level < 5 || !self.prices.contains_key(&purchase.id);
+        let is_eligible = |it: &Movement| takes_any || self.senders[&(it.name.0.unwrap(), key.1)] == SUPPLIER;
         for kind in [Kind::Unpriced, Kind::Priced] {
-            for it in list.iter_mut().rev().filter(|it| it.kind == kind) {
+            for it in list.iter_mut().rev().filter(|it| it.kind == kind && is_eligible(it)) {
                 let goods = take(&mut it.goods, left);
                 left -= goods.quantity;
                 claimed.extend((goods.quantity > 0).then_some(Movement { goods, ..*it }));

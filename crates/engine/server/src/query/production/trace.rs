@@ -96,6 +96,8 @@ pub(super) struct FoundLot {
     pub by: Option<WorkOrderId>,
     /// The accounts that have received or sent units, in a trace that does not list the movements.
     pub holders: BTreeMap<AccountId, Holding>,
+    /// The units that the sender of each stock movement supplied, without having received them.
+    supplied: BTreeMap<Sequence, u64>,
     moves: Vec<pb::TracedMove>,
 }
 
@@ -117,12 +119,22 @@ impl FoundLot {
         }
     }
 
-    fn count(&mut self, moved: &LotMove, time: u64) {
+    fn count(&mut self, moved: &LotMove, time: u64, event: Sequence, cause: &EventBody) {
         let sender = self.holders.entry(moved.from).or_default();
+        let supplied = moved.quantity.0.saturating_sub(sender.quantity.unsigned_abs());
+        let mut received = moved.quantity.0;
+        match cause {
+            // A cancelled receipt delivers nothing to its supplier.
+            EventBody::StockMoved(it) if let Some(original) = it.cancels => {
+                received = received.saturating_sub(self.supplied.remove(&original.sequence).unwrap_or(0));
+            }
+            EventBody::StockMoved(_) if supplied > 0 => *self.supplied.entry(event).or_default() += supplied,
+            _ => {}
+        }
         // The units that an account has supplied do not offset those that it receives later.
         sender.quantity = sender.quantity.saturating_sub_unsigned(moved.quantity.0).max(0);
         let receiver = self.holders.entry(moved.to).or_default();
-        receiver.quantity = receiver.quantity.saturating_add_unsigned(moved.quantity.0);
+        receiver.quantity = receiver.quantity.saturating_add_unsigned(received);
         receiver.last_received = time;
     }
 }
@@ -230,7 +242,15 @@ impl Trace {
     fn start_next_lot(&mut self) -> Option<QueuedLot> {
         let lot @ QueuedLot { asset, number, depth, by, .. } = self.waiting.pop_front()?;
         if !lot.is_repeated {
-            self.lots.push(FoundLot { asset, number, depth, by, holders: BTreeMap::new(), moves: Vec::new() });
+            self.lots.push(FoundLot {
+                asset,
+                number,
+                depth,
+                by,
+                holders: BTreeMap::new(),
+                supplied: BTreeMap::new(),
+                moves: Vec::new(),
+            });
         }
         self.histories.push_back((HistoryKey::Lot(asset, number.into()), Sequence(1)));
         self.current = Some(lot);
@@ -295,7 +315,7 @@ impl Trace {
             if self.lists_moves {
                 found.moves.push(lots::traced_move(sequence, record.stamp.time.0, moved, before, cause));
             } else {
-                found.count(moved, record.stamp.time.0);
+                found.count(moved, record.stamp.time.0, before, cause);
             }
         }
     }
