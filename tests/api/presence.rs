@@ -181,7 +181,8 @@ async fn a_command_changes_only_the_settings_that_it_gives() {
                 cases.push((5, body(&[(setting, 0)]), body(&[others.as_slice(), &[(setting, 0)]].concat())));
             }
             for (level, request, expected) in cases {
-                assert_eq!(execute(&web, 4, &kind, &body(&all)).await.0, StatusCode::OK);
+                let (status, response) = execute(&web, 4, &kind, &body(&all)).await;
+                assert_eq!(status, StatusCode::OK, "{kind}: {response}");
                 let (_, response) = execute(&web, level, &kind, &request).await;
                 let sequence = response["result"]["position"]["sequence"].as_str();
                 let sequence = sequence.unwrap_or_else(|| panic!("{request}: {response}")).parse().unwrap();

@@ -136,6 +136,7 @@ fn a_distant_purchase_does_not_hide_a_shortage() {
     works.run("production item define --asset TUBE --reorder-point 20");
     let purchase = works.purchase("TUBE=50,due=2099-01-01,price=1.00");
     assert_eq!(works.run("inventory reorder WORKS")["stock"][0]["late_on_order"], 50);
+    assert_eq!(ctl_json(&works.dev, "inventory reorder WORKS")["stock"], serde_json::json!([]), "for an older caller");
     works.run(&format!("production purchase confirm {purchase} --due 2020-01-01"));
     assert_eq!(works.run("inventory reorder WORKS")["stock"], serde_json::json!([]));
 }

@@ -114,9 +114,9 @@ async fn balances_show_holds_on_the_normal_side() {
     // The shop has no balance until the capture, and reserves nothing for its fee.
     let fee = pb::Leg { from_proceeds: true, ..leg("shop", "bank", USD, 9) };
     node.accept(hold("order", vec![leg("ann", "shop", USD, 300), fee], "")).await;
-    assert_eq!((normal(node, shop).await, account(node, shop).await.holds), ([0, 300, 0, 0], Vec::new()));
+    assert_eq!((normal(node, shop).await, account(node, shop).await.holds), ([0, 300, 9, 0], Vec::new()));
     node.accept(capture("parcel", "order", &[100, 3], "")).await;
-    assert_eq!(normal(node, shop).await, [97, 200, 0, 97]);
+    assert_eq!(normal(node, shop).await, [97, 200, 6, 97]);
     cluster.stop().await;
 }
 

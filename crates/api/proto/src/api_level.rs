@@ -55,6 +55,8 @@ pub enum Change {
     /// Stock commands are rejected where the ledger would have to guess a lot, a receipt, or what happened to a work order's
     /// materials. A return reopens the demand of its delivery. An import requires every account's type.
     DocumentsNamed,
+    /// Reordering counts only the orders that arrive within the lead time.
+    ReorderCountsOrdersInTime,
 }
 
 impl Change {
@@ -70,7 +72,11 @@ impl Change {
             | Self::CurrencyScaleRequired
             | Self::ImportsStopAtExtras
             | Self::ImportsFollowCalendar => 4,
-            Self::IdempotencyKeyChecked | Self::FieldPresence | Self::ClosingEntriesMarked | Self::DocumentsNamed => 5,
+            Self::IdempotencyKeyChecked
+            | Self::FieldPresence
+            | Self::ClosingEntriesMarked
+            | Self::DocumentsNamed
+            | Self::ReorderCountsOrdersInTime => 5,
         }
     }
 }

@@ -60,6 +60,9 @@ fn advice(body: &Body, result: &api::CommandResult) -> Option<&'static str> {
         (Rejection::MaterialsNotIssued, _) => "Use `work-order issue`, or --missing-issues.",
         (Rejection::MaterialsUnused, _) => "Use `work-order return`, or --unused-materials.",
         (Rejection::ReceiptRequired, _) => "Name it with --receipt.",
+        (Rejection::MovementTooOld | Rejection::HistoryArchived, Body::ReceiveGoods(_)) => {
+            "Return the goods with --reopen false, and add a line to the order for any replacement."
+        }
         (Rejection::ReversalBeforeOriginal, _) => "Give the reversal a later --date.",
         (Rejection::AccountHasHolds, _) => "List its holds with `transaction holds`.",
         (Rejection::PeriodClosed, Body::DescribeAccount(_)) => {

@@ -227,7 +227,12 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::OnHand(args) => on_hand::on_hand(context, args).await,
         Verb::Reorder { plant, list } => {
             let plant_id = context.names.plant(&plant).await?.plant_id;
-            let request = api::ListReorderRequest { plant_id, page: None, consistency: list.consistency() };
+            let request = api::ListReorderRequest {
+                plant_id,
+                page: None,
+                consistency: list.consistency(),
+                count_late_orders: false,
+            };
             context.list(request, &list.page, on_hand::print_low).await
         }
         Verb::Lots(args) => on_hand::list_lots(context, args).await,

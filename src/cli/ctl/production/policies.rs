@@ -119,7 +119,8 @@ fn warn_of_resets(old: &api::StockPolicy, new: &api::StockPolicy, item: &api::As
 async fn list(context: &mut Context, args: List, to_replenish: bool) -> Result<(), CliError> {
     let plant_id = context.names.plant(&args.plant).await?.plant_id;
     let consistency = args.list.consistency();
-    let request = api::ListStockPoliciesRequest { plant_id, to_replenish, page: None, consistency };
+    let request =
+        api::ListStockPoliciesRequest { plant_id, to_replenish, page: None, consistency, count_late_orders: false };
     context.list(request, &args.list.page, print).await
 }
 
@@ -138,5 +139,8 @@ async fn print(context: &mut Context, policies: &[api::KeptStock]) -> Result<(),
         .text("from", |(kept, _)| nonzero(policy(kept).from_location_id))
         .names_of("location", "location name")
         .names_of("from", "from name");
-    context.print(table).await
+    if policies.iter().all(|kept| kept.late_on_order == 0) {
+        return context.print(table).await;
+    }
+    context.print(table.amount_or_blank("arrives too late", |kept| kept.late_on_order)).await
 }

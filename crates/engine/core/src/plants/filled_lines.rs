@@ -194,11 +194,23 @@ impl<P: PlantsHooks> LedgerOf<P> {
             return Ok((self.lines_of_versions(correction, item, units, cx)?, true));
         }
         let read = |record: RecordView<'_>| {
-            let (_, postings) = record.event(delivery)?;
+            let (_, postings) = record.event(delivery).expect("the record has the event");
             let credits = postings.iter().filter(|it| (it.account, it.asset) == (receipt.from, item));
-            UndoneLines::of(record, delivery, item, credits.map(|it| it.amount.0.unsigned_abs()).sum(), units)
+            let moved = credits.map(|it| it.amount.0.unsigned_abs()).sum();
+            let has_allocations =
+                record.bodies().any(|it| matches!(it, EventBody::DemandDelivered(it) if !it.is_final));
+            if has_allocations {
+                Err(Rejection::MovementTooOld)
+            } else {
+                Ok(UndoneLines::of(record, delivery, item, moved, units))
+            }
         };
-        let undone = cx.history().read_record(delivery, cx.effects, read)?.flatten();
+        let read = cx.history().read_record(delivery, cx.effects, read).map_err(Rejection::from);
+        // The lines of an archived delivery are unknown, and those of one below feature level 5 may have been reallocated.
+        let undone = match read.and_then(|found| found.unwrap_or(Ok(None))) {
+            Err(_) if !self.may_have_changed_lines([receipt.location, receipt.from], item) => None,
+            read => read?,
+        };
         let is_mixed = undone.as_ref().is_some_and(|it| it.is_mixed);
         Ok((Vec::from_iter(undone), is_mixed))
     }

@@ -372,7 +372,7 @@ mod tests {
         let list = |shop: &Shop| {
             shop.ledger
                 .items()
-                .filter(|item| shop.ledger.is_to_reorder(PLANT, item, crate::types::Day::of(shop.ledger.time())))
+                .filter(|item| shop.ledger.is_to_reorder(PLANT, item, None))
                 .map(|item| item.asset)
                 .collect::<Vec<_>>()
         };

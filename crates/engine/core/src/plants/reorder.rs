@@ -1,6 +1,6 @@
 //! Reordering: which items are low, and how much of them to order.
 //!
-//! Only orders that arrive in time count: those that are due no later than a new order would be.
+//! Only orders that arrive in time count: those that are due no later than a new order would be. Without `today`, all count.
 
 use super::hooks::PlantsHooks;
 use super::records::Item;
@@ -19,7 +19,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
     /// Returns whether a plant's available quantity of an item, plus the orders that arrive in time, is at or below its
     /// reorder point. Returns `false` if the reorder point is 0 (not set), or if only other plants stock the item.
     #[must_use]
-    pub fn is_to_reorder(&self, plant: PlantId, item: &Item, today: Day) -> bool {
+    pub fn is_to_reorder(&self, plant: PlantId, item: &Item, today: Option<Day>) -> bool {
         let policy = self.policy_in(plant, item);
         // Most items have no reorder point, so check that before reading their stock.
         policy.reorder_point.0 > 0
@@ -30,7 +30,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
     /// Returns the quantity of an item that a plant or location should order now, according to its policy. A location
     /// that another location replenishes ignores the item's lot rule, because nothing is bought or made.
     #[must_use]
-    pub fn to_replenish(&self, key: PolicyKey, today: Day) -> Quantity {
+    pub fn to_replenish(&self, key: PolicyKey, today: Option<Day>) -> Quantity {
         let Some(item) = self.item(key.item) else { return Quantity(0) };
         let policy = match key.location {
             None => self.policy_in(key.plant, item),
@@ -44,7 +44,8 @@ impl<P: PlantsHooks> LedgerOf<P> {
     /// Returns the part of a plant's or location's on-order quantity that does not arrive in time: purchases that are due
     /// after the lead time, and work orders that start after it.
     #[must_use]
-    pub fn late_on_order(&self, key: PolicyKey, today: Day) -> i128 {
+    pub fn late_on_order(&self, key: PolicyKey, today: Option<Day>) -> i128 {
+        let Some(today) = today else { return 0 };
         let (item, last_day) = (key.item, self.end_of_lead_time(key, today));
         let is_late = |plant, location: AccountId, day| {
             plant == key.plant && key.location.is_none_or(|own| own == location) && day > last_day
@@ -59,7 +60,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
         bought.map(|it| it.outstanding()).chain(made.map(|it| it.left())).map(i128::from).sum()
     }
 
-    fn stock_in_time(&self, key: PolicyKey, today: Day) -> ItemStock {
+    fn stock_in_time(&self, key: PolicyKey, today: Option<Day>) -> ItemStock {
         let stock = match key.location {
             None => self.item_stock(key.plant, key.item),
             Some(location) => self.stock_in(&[location], key.item),

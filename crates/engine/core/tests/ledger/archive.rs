@@ -182,11 +182,11 @@ fn pruned_history_gives_identical_effects() {
 fn late_cost(record: &Record) -> Option<(Vec<&EventBody>, i128)> {
     let events = record.view().bodies().filter(|body| !matches!(body, EventBody::StockValued(_)));
     let supplied = record.view().value_changes().filter(|it| it.cause == StockCause::Supplied);
-    let is_late = matches!(record.events[0].body, EventBody::PurchaseReceived(_));
+    let is_late = matches!(record.events[0].body, EventBody::PurchaseReceived(_) | EventBody::PriceCorrected(_));
     is_late.then(|| (events.collect(), supplied.map(|it| it.change.value).sum()))
 }
 
-/// Without a key window, archiving changes no result until a trade is cancelled, apart from where the late price of an
+/// Without a key window, archiving changes no result until a command corrects an event that it names, apart from where the late price of an
 /// archived receipt goes.
 #[test]
 fn archiving_changes_no_retry_and_no_reversal() {
@@ -194,9 +194,12 @@ fn archiving_changes_no_retry_and_no_reversal() {
     for seed in 0..scaled(2_000) {
         let (plain, rng) = (generate(seed, false, false), &mut Rng::new(seed));
         let (mut without, mut with) = (Bench::new(), Bench::new());
-        let cancels_trade = |command: &Command| matches!(command.body, Body::CancelTrade(_));
-        for (stamp, proposal) in
-            plain.proposals.into_iter().take_while(|(_, it)| !it.commands.iter().any(cancels_trade))
+        let names_event = |command: &Command| match &command.body {
+            Body::CancelTrade(_) | Body::CancelMovement(_) => true,
+            Body::CorrectPrice(it) => matches!(it.goods, counterfoil_core::command::ReceivedGoods::Receipt(_)),
+            _ => false,
+        };
+        for (stamp, proposal) in plain.proposals.into_iter().take_while(|(_, it)| !it.commands.iter().any(names_event))
         {
             let (archive, attached) = (any_step(rng, &with), with.records_to_attach(&proposal.commands));
             archived_originals += attached.iter().filter(|it| it.sequence <= with.ledger.horizons().records).count();

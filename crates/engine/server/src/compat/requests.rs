@@ -17,7 +17,18 @@ pub fn translate_request<T: Any>(request: Request<T>, profile: Profile) -> T {
     if !profile.has(Change::ClosingEntriesMarked) {
         infer_closing_entries(&mut message);
     }
+    if !profile.has(Change::ReorderCountsOrdersInTime) {
+        count_late_orders(&mut message);
+    }
     message
+}
+
+fn count_late_orders(request: &mut dyn Any) {
+    if let Some(pb::ListReorderRequest { count_late_orders, .. }) = request.downcast_mut() {
+        *count_late_orders = true;
+    } else if let Some(pb::ListStockPoliciesRequest { count_late_orders, .. }) = request.downcast_mut() {
+        *count_late_orders = true;
+    }
 }
 
 fn infer_closing_entries(request: &mut dyn Any) {

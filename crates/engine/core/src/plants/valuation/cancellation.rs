@@ -4,7 +4,7 @@
 //! as if the movement had never happened, unless a later movement used an average that would have been different without it.
 //! Such a movement prevents the cancellation.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::late_cost::Journal;
 use super::layers::{Layer, LayerKind};
@@ -29,12 +29,10 @@ pub(crate) struct CancelledValue {
 /// How a change of a stock depends on its average.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Costing {
-    /// Goods arrived at a cost of their own, which changed the average.
+    /// Goods arrived at a cost of their own.
     OwnCost,
-    /// Goods left at the average.
-    Withdrawal,
-    /// Goods arrived at the average.
-    Estimate,
+    /// Goods left or arrived at the average.
+    Average,
     LatePrice,
     Revaluation,
 }
@@ -45,9 +43,9 @@ impl Costing {
         match (change.cause, change.change.quantity) {
             (StockCause::Revalued | StockCause::Corrected, _) => Self::Revaluation,
             (_, 0) => Self::LatePrice,
-            (_, ..0) => Self::Withdrawal,
-            (StockCause::Adjusted | StockCause::Counted | StockCause::Transferred, _) => Self::Estimate,
-            (StockCause::Supplied, _) if is_estimate() => Self::Estimate,
+            (_, ..0) => Self::Average,
+            (StockCause::Adjusted | StockCause::Counted | StockCause::Transferred, _) => Self::Average,
+            (StockCause::Supplied, _) if is_estimate() => Self::Average,
             _ => Self::OwnCost,
         }
     }
@@ -136,15 +134,8 @@ impl<P: PlantsHooks> LedgerOf<P> {
     ) -> Result<(), Obstacle> {
         let own: Valuation = value.changes.iter().filter(|it| stock_of(it) == key).map(|it| it.change).sum();
         let follows_late_prices = value.own_layers.is_some() && movement.record.taken_layers().next().is_none();
-        let is_estimate = |list| {
-            let mut own = self.plants.values.layers(list).iter().filter(|it| it.reference.event == movement.event);
-            follows_late_prices && own.all(|layer| layer.kind == LayerKind::Unpriced)
-        };
-        let kind = movement.moved.kind;
-        let has_own_cost = kind == StockMoveKind::Return
-            || own.quantity > 0 && !kind.is_write_off() && !value.own_layers.is_some_and(is_estimate);
-        // Whether the average could now be another without the movement. An equal one proves nothing: a price can be corrected.
-        let mut has_changed_average = has_own_cost;
+        // Whether a later average could be another without the movement. An equal one proves nothing: a price can be corrected.
+        let mut has_changed_average = own.quantity > 0 || movement.moved.kind == StockMoveKind::Return;
         let mut obstacle = None;
         for event in self.later_changes(key, movement, journal)? {
             let later = journal.record(event).filter(|_| !journal.is_exhausted()).ok_or(Rejection::MovementTooOld)?;
@@ -154,14 +145,14 @@ impl<P: PlantsHooks> LedgerOf<P> {
             }
             let mut depends = movement.is_used_by(later);
             for change in later.value_changes().filter(|it| stock_of(it) == key && it.stage == ValueStage::Stock) {
-                let costing = Costing::of(later, change);
-                has_changed_average |= costing == Costing::OwnCost;
-                depends |= match costing {
+                depends |= match Costing::of(later, change) {
                     Costing::OwnCost => false,
-                    Costing::Estimate | Costing::Withdrawal => has_changed_average,
+                    Costing::Average => has_changed_average,
                     Costing::LatePrice => !follows_late_prices,
                     Costing::Revaluation => true,
                 };
+                // Even goods that arrived at the average may have been invoiced since.
+                has_changed_average |= change.change.quantity > 0;
             }
             obstacle = depends.then_some(later.sequence).or(obstacle);
         }
@@ -222,14 +213,18 @@ impl Values {
     /// Lets the lots of a cancelled return be returned again.
     fn forget_returned_lots(&mut self, movement: &Movement<'_>) {
         let Movement { record, event, moved } = *movement;
-        let deliveries: Vec<_> = record.taken_layers().map(|layer| layer.reference.event).collect();
+        let mut of_delivery = BTreeMap::<Sequence, u64>::new();
+        for layer in record.taken_layers() {
+            *of_delivery.entry(layer.reference.event).or_default() += layer.goods.quantity as u64;
+        }
         self.returns.update(DeliveryKey { item: moved.asset, account: moved.from }, |returned| {
             for lot in record.lot_moves(event) {
                 let mut left = lot.quantity.0;
-                for entry in returned.iter_mut().filter(|it| it.number == lot.lot && deliveries.contains(&it.delivery))
-                {
-                    let part = left.min(entry.quantity.0);
+                for entry in returned.iter_mut().filter(|it| it.number == lot.lot) {
+                    let Some(taken) = of_delivery.get_mut(&entry.delivery) else { continue };
+                    let part = left.min(entry.quantity.0).min(*taken);
                     entry.quantity.0 -= part;
+                    *taken -= part;
                     left -= part;
                 }
             }

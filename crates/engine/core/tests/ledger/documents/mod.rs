@@ -66,6 +66,7 @@ struct Plant {
     /// The documents that are transfers, which only a reversal can undo, with their ids.
     transfers: BTreeMap<Sequence, CommandId>,
     invoices: Vec<Sequence>,
+    transcript: String,
 }
 
 impl Plant {
@@ -83,6 +84,7 @@ impl Plant {
             purchases: BTreeMap::new(),
             transfers: BTreeMap::new(),
             invoices: Vec::new(),
+            transcript: String::new(),
         };
         for (asset, name, kind) in [(USD, "USD", AssetKind::Currency), (ITEM, "TUBE", AssetKind::Material)] {
             plant.accept(Body::CreateAsset(CreateAsset { asset, code: code(name), scale: 0, kind }));
@@ -127,12 +129,14 @@ impl Plant {
         let record = self.bench.records[first].clone();
         self.fold.add(&record, Some(&command));
         self.seen.record(&record);
+        let changes: Vec<_> = record.view().value_changes().map(|it| (it.cause, it.change)).collect();
+        self.transcript += &format!("{}: {:?} {changes:?}\n", record.sequence, command.body);
         record
     }
 
     fn accept(&mut self, body: Body) -> Sequence {
-        let record = self.execute(body.clone());
-        assert_eq!(record.events[0].body.rejection(), None, "{body:?}");
+        let record = self.execute(body);
+        assert_eq!(record.events[0].body.rejection(), None, "after\n{}", self.transcript);
         record.sequence
     }
 
@@ -411,8 +415,8 @@ impl Plant {
         let (value, expected) = (ledger.value_held(PLANT, ITEM, ValueStage::Stock).value, self.documents.value());
         assert!(
             (value as f64 - expected).abs() <= 25.0,
-            "the stock is worth {value}, not {expected}: {:#?}",
-            self.documents
+            "the stock is worth {value}, not {expected}, after\n{}",
+            self.transcript
         );
     }
 }

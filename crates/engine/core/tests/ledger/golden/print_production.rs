@@ -263,7 +263,7 @@ pub fn lots(ledger: &Ledger, account: AccountId, names: &Names, out: &mut String
 
 /// Writes what a plant should reorder, and the shortages of its work orders.
 pub fn reorder(ledger: &Ledger, plant: &str, names: &Names, out: &mut String) {
-    let (id, today) = (names.plant(plant), Day::of(ledger.time()));
+    let (id, today) = (names.plant(plant), Some(Day::of(ledger.time())));
     for (key, policy) in ledger.stock_policies(..).filter(|(key, _)| key.plant == id) {
         let Some(location) = key.location else { continue };
         let wanted = ledger.to_replenish(*key, today);

@@ -20,6 +20,8 @@ pub struct Run {
     units: u64,
     /// Whether the event's other units have other lines.
     is_mixed: bool,
+    /// A number that the parts of one run share.
+    id: usize,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -38,6 +40,7 @@ pub struct Filled {
     undone: BTreeMap<(Original, AssetId), Stack>,
     /// The last event that ended each line.
     pub ended: BTreeMap<(PlanId, PlanLineId), u64>,
+    runs: usize,
 }
 
 impl Stack {
@@ -62,12 +65,15 @@ impl Filled {
         let is_mixed = lines.len() + usize::from(excess > 0) > 1;
         let run = |it: &&DeliveredLine| {
             let created = self.ended.get(&(it.plan, it.line)).copied().unwrap_or(0);
-            Run { line: Some((it.plan, it.line, created)), units: it.quantity.0, is_mixed }
+            Run { line: Some((it.plan, it.line, created)), units: it.quantity.0, is_mixed, id: 0 }
         };
         let mut runs: Vec<_> = lines.iter().map(run).collect();
-        runs.push(Run { line: None, units: excess, is_mixed });
+        runs.push(Run { line: None, units: excess, is_mixed, id: 0 });
         let stack = self.stacks.entry(key).or_default();
-        stack.runs.extend(runs.into_iter().filter(|run| run.units > 0));
+        for run in runs.into_iter().filter(|run| run.units > 0) {
+            self.runs += 1;
+            stack.runs.push(Run { id: self.runs, ..run });
+        }
     }
 }
 
@@ -86,9 +92,7 @@ impl Model {
         let stack = filled.stacks.get_mut(&key)?;
         let (mut runs, has_filled) = (stack.pop(units), stack.has_reopened);
         let is_part = runs.iter().any(|run| run.is_mixed);
-        if !has_filled {
-            filled.undone.entry(key).or_default().runs.extend(&runs);
-        }
+        filled.undone.entry(key).or_default().runs.extend(&runs);
         let mut lines = Vec::new();
         for run in &mut runs {
             let ended = &self.deliveries.filled.ended;
@@ -109,7 +113,11 @@ impl Model {
     pub(super) fn restore_units(&mut self, key: (Original, AssetId), units: u64) {
         let filled = &mut self.deliveries.filled;
         if let Some(undone) = filled.undone.get_mut(&key) {
-            filled.stacks.get_mut(&key).expect("the units came from it").runs.extend(undone.pop(units));
+            let runs = &mut filled.stacks.get_mut(&key).expect("the units came from it").runs;
+            for run in undone.pop(units) {
+                let rest = runs.pop_if(|top| top.id == run.id).map_or(0, |top| top.units);
+                runs.push(Run { units: rest + run.units, ..run });
+            }
         }
     }
 }

@@ -22,7 +22,7 @@ impl Queries {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let (plant, only_wanted) = (request::plant_id(req.plant_id)?, req.to_replenish);
         let page = PageQuery::of(req.page.as_ref(), "stock policies", &[plant.0.into(), only_wanted.into()])?;
-        let today = Day::of(self.reads.now());
+        let today = (!req.count_late_orders).then(|| Day::of(self.reads.now()));
         let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             known_plant(ledger, plant)?;
             let (mut listed, mut last) = (Vec::new(), Cursor::at(0));
@@ -63,7 +63,7 @@ fn from_page_on<'a>(
     }
 }
 
-fn kept(ledger: &Ledger, key: &PolicyKey, policy: &StockPolicy, today: Day) -> Result<pb::KeptStock, TooLarge> {
+fn kept(ledger: &Ledger, key: &PolicyKey, policy: &StockPolicy, today: Option<Day>) -> Result<pb::KeptStock, TooLarge> {
     let stock = match key.location {
         Some(location) => ledger.stock_in(&[location], key.item),
         None => ledger.item_stock(key.plant, key.item),
@@ -75,6 +75,7 @@ fn kept(ledger: &Ledger, key: &PolicyKey, policy: &StockPolicy, today: Day) -> R
         policy: Some(policy.to_wire()),
         available: number(stock.available())?,
         on_order: number(stock.on_order)?,
+        late_on_order: number(ledger.late_on_order(*key, today))?,
         to_replenish: ledger.to_replenish(*key, today).0,
     })
 }

@@ -56,7 +56,7 @@ impl Queries {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let plant = request::plant_id(req.plant_id)?;
         let page = PageQuery::of(req.page.as_ref(), "reorder", &[u64::from(plant.0)])?;
-        let today = Day::of(self.reads.now());
+        let today = (!req.count_late_orders).then(|| Day::of(self.reads.now()));
         let list = move |ledger: &Ledger| -> Result<_, ApiError> {
             let locations = &known_plant(ledger, plant)?.locations;
             let levels = Levels { ledger, plant, locations };
