@@ -11,8 +11,8 @@ use prost_reflect::{FieldDescriptor, Kind, MessageDescriptor};
 use serde_json::{Value, json};
 
 use super::http::client::HttpClient;
-use super::node::{AAPL, ANN, BOB, MARKET, TestCluster, TestNode, USD, command, fresh_id, set_up, transfer};
-use super::production::{FLEET, PLANT, SHELF, WHEEL, YARD, stock};
+use super::node::{AAPL, ANN, BOB, MARKET, TestCluster, TestNode, USD, account, command, fresh_id, set_up, transfer};
+use super::production::{FLEET, PLANT, SHELF, WHEEL, WORKS, YARD, stock};
 
 /// Returns the fields of a message and of the messages in it, each with whether it is in a replaced definition.
 fn walk(message: &MessageDescriptor, is_replaced: bool) -> Vec<(FieldDescriptor, bool)> {
@@ -95,6 +95,12 @@ fn assert_zero_refused((status, response): (StatusCode, Value)) {
     assert!(status == StatusCode::BAD_REQUEST && response.to_string().contains("omit it"), "{response}");
 }
 
+/// Returns whether a field is a setting that can have any value, whatever the others are. Another test has the other two.
+fn is_independent(field: &FieldDescriptor) -> bool {
+    let name = (field.parent_message().name(), field.name());
+    has_rule(field) && ![("StockPolicy", "lead_days"), ("DefineItem", "lot_tracked")].contains(&name)
+}
+
 /// Returns a valid value of a setting, which is its zero if `number` is 0.
 fn value_of(setting: &FieldDescriptor, number: u32) -> Value {
     match (setting.name(), setting.kind()) {
@@ -126,7 +132,7 @@ fn subject_of(kind: &str) -> (&'static str, Value) {
         }
         "setWorkCentre" => ("workCentreSet", json!({ "plantId": PLANT, "workCentre": "SAW" })),
         "setCalendar" => ("calendarSet", json!({ "plantId": PLANT, "weekdays": 31, "secondsPerDay": 60 })),
-        "defineItem" => ("itemDefined", json!({ "assetId": FLEET, "source": "SOURCE_MAKE", "currencyAssetId": USD })),
+        "defineItem" => ("itemDefined", json!({ "assetId": WHEEL, "source": "SOURCE_MAKE", "currencyAssetId": USD })),
         // Its `clear` only permits the form that removes the hours.
         "setTradingHours" => ("tradingHoursSet", json!({ "marketId": MARKET })),
         _ => panic!("add a sample of {kind}"),
@@ -160,7 +166,8 @@ async fn a_command_changes_only_the_settings_that_it_gives() {
     let (client, mut wrong) = (client_at(node, 5), Vec::new());
     for (kind, message) in commands().into_iter().filter(|(_, it)| it.get_field_by_name("clear").is_some()) {
         let (event, subject) = subject_of(&kind);
-        let settings: Vec<_> = walk(&message, false).into_iter().map(|(field, _)| field).filter(has_rule).collect();
+        let settings: Vec<_> =
+            walk(&message, false).into_iter().map(|(field, _)| field).filter(is_independent).collect();
         let body = |values: &[(&FieldDescriptor, u32)]| with_settings(&subject, &message, values);
         let all: Vec<_> = settings.iter().map(|setting| (setting, 7)).collect();
         for setting in &settings {
@@ -199,7 +206,8 @@ async fn a_command_changes_only_the_settings_that_it_gives() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_new_row_starts_from_the_values_that_applied_without_it() {
+async fn an_omitted_setting_keeps_the_value_that_applies_now() {
+    const DEPOT: u64 = 104;
     let (cluster, web) = HttpClient::start(1).await;
     set_up(cluster.only()).await;
     stock(cluster.only()).await;
@@ -209,7 +217,25 @@ async fn a_new_row_starts_from_the_values_that_applied_without_it() {
     let tier = json!({ "tier": "gold", "marketId": MARKET, "rates": { "makerFee": 5 } });
     let centre = json!({ "plantId": PLANT, "workCentre": "SAW", "capacity": { "days": [{ "onDay": 9 }] } });
     let policy = json!({ "plantId": PLANT, "itemId": WHEEL, "policy": { "maximum": "90" } });
+    cluster.only().accept(account(DEPOT, false)).await;
+    let [production_account_id, scrap_account_id, adjustment_account_id] = [WORKS; 3];
+    let (name, location_ids) = ("EAST".to_owned(), vec![DEPOT]);
+    let east = pb::DefinePlant {
+        plant_id: 2,
+        name,
+        production_account_id,
+        scrap_account_id,
+        adjustment_account_id,
+        location_ids,
+    };
+    cluster.only().accept(command(Body::DefinePlant(east))).await;
+    let transfers = |policy| json!({ "plantId": 2, "itemId": WHEEL, "policy": policy });
+    let source = json!({ "fromLocationId": SHELF.to_string(), "leadDays": 3 });
+    let fleet = json!({ "assetId": FLEET, "source": "SOURCE_MAKE", "currencyAssetId": USD, "leadDays": 9 });
     for (kind, request, setting, expected) in [
+        ("defineItem", fleet, "/itemDefined/lotTracked", json!(true)),
+        ("setStockPolicy", transfers(source), "/stockPolicySet/policy/leadDays", json!(3)),
+        ("setStockPolicy", transfers(json!({ "maximum": "90" })), "/stockPolicySet/policy/leadDays", json!(3)),
         ("setFeeTier", tier, "/feeTierSet/rates/takerFee", json!(20)),
         ("setWorkCentre", centre, "/workCentreSet/capacity/secondsPerDay", json!(28_800)),
         ("setStockPolicy", policy, "/stockPolicySet/policy/reorderPoint", json!("12")),

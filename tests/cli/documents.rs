@@ -123,7 +123,7 @@ fn a_cancellation_names_the_count_in_its_way_and_leaves_nothing_to_recall() {
     let receipt = works.receive("GLUE", "--from 33 --lot G-1");
     let count = works.sequence("inventory count --location 20 --asset GLUE --lot G-1 --counted 10 --reason STOCKTAKE");
     let cancel = |movement| format!("inventory cancel {movement} --reason TYPO");
-    works.rejects(&cancel(receipt), &format!("later movement {count}"));
+    works.rejects(&cancel(receipt), &format!("later movement sequence {count}"));
     works.run(&cancel(count));
     works.run(&cancel(receipt));
     works.rejects(&cancel(receipt), "MOVEMENT_CANCELLED");

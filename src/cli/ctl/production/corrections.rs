@@ -41,7 +41,7 @@ pub async fn invoice_receipt(context: &mut Context, sequence: u64, invoice: NewP
         api::event::Body::StockMoved(moved) if moved.kind() == api::StockMoveKind::Receipt => Some(moved.asset_id),
         _ => None,
     });
-    let item = item.ok_or_else(|| CliError::usage("<RECEIPT>", format!("event {sequence} is not a receipt")))?;
+    let item = item.ok_or_else(|| CliError::usage("<SEQUENCE>", format!("event {sequence} is not a receipt")))?;
     correct_price(context, Goods::ReceiptSequence(sequence), item, invoice).await
 }
 

@@ -36,7 +36,7 @@ pub enum Verb {
         #[arg(long)]
         order: Option<String>,
         /// Number of the order's line [default: its only line for the item]
-        #[arg(long, requires = "order")]
+        #[arg(long, value_name = "NUMBER", requires = "order")]
         line: Option<u32>,
         #[command(flatten)]
         lot: Lot,
@@ -87,7 +87,7 @@ pub enum Verb {
     /// Correct the price of a receipt. The difference follows the goods wherever they have gone
     Invoice {
         /// Sequence number of the receipt, as its command printed it
-        #[arg(value_parser = clap::value_parser!(u64).range(1..))]
+        #[arg(value_name = "SEQUENCE", value_parser = clap::value_parser!(u64).range(1..))]
         receipt: u64,
         #[command(flatten)]
         invoice: corrections::NewPrice,

@@ -6,7 +6,7 @@ use crate::command::{
     SetFeeTier, SetPriceBands, SetRateLimits, SetStockPolicy, SetTradingLimits, SetWorkCentre, Setting, StockPolicy,
     UnitFees, UpdateItem,
 };
-use crate::production::records::Item;
+use crate::plants::records::Item;
 use crate::types::Amount;
 
 impl Ledger {

@@ -5,12 +5,13 @@
 //! correction, and for whatever follows one in the same record. The oracle does not follow a late price at feature
 //! level 4, which `late_price.rs` checks, so it then no longer relies on the costs that it remembers for those items.
 
+mod disassembly;
 mod trades;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_core::Rejection;
-use counterfoil_core::command::{Body, Disassemble, Receipt, ReceiptTerms, Revaluation, Transfer, TransferMode};
+use counterfoil_core::command::{Body, Receipt, ReceiptTerms, Revaluation, Transfer, TransferMode};
 use counterfoil_core::event::{EventBody, Posting, Record, SettledTrade, StockMoved, Valuation};
 use counterfoil_core::production::records::Purchase;
 use counterfoil_core::types::StockCause::{self, *};
@@ -576,28 +577,6 @@ impl Oracle {
         for it in claimed.into_iter().rev() {
             let goods = if is_repriced(&it) { take(&mut paid, it.goods.quantity) } else { it.goods };
             self.is_unsure |= remember(self.purchased.entry(purchase.id).or_default(), Movement { goods, ..it });
-        }
-    }
-
-    fn disassemble(&mut self, it: &Disassemble, fold: &Fold) {
-        let key = |item| key_of(fold, it.location, item).unwrap();
-        let estimate = |part: &counterfoil_core::command::Material| {
-            (key(part.component), self.at_average(fold, key(part.component), part.quantity.0.into()))
-        };
-        let parts: Vec<(Key, Valuation)> = it.recovered.iter().map(estimate).collect();
-        let by_cost = parts.iter().any(|(_, part)| part.value > 0);
-        let (case, cause) = match (parts.is_empty(), by_cost) {
-            (true, _) => ("disassembly without parts", Scrapped),
-            (_, true) => ("disassembly by cost", Disassembled),
-            _ => ("disassembly by quantity", Disassembled),
-        };
-        self.coverage.see(case);
-        let weight = |part: &Valuation| if by_cost { part.value } else { part.quantity };
-        let product =
-            self.change_at_average(fold, key(it.product.component), cause, -i128::from(it.product.quantity.0));
-        let mut left = Valuation { quantity: parts.iter().map(|(_, part)| weight(part)).sum(), value: -product.value };
-        for (key, part) in parts {
-            self.change(key, Disassembled, Valuation { value: take(&mut left, weight(&part)).value, ..part });
         }
     }
 }
