@@ -1446,6 +1446,7 @@ class AsyncCalls:
         *,
         plant_id: int = 0,
         consistency: m.Consistency | None = None,
+        count_late_orders: bool = False,
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.StockLevel]:
@@ -1457,6 +1458,7 @@ class AsyncCalls:
             descending,
             plant_id=plant_id,
             consistency=consistency,
+            count_late_orders=count_late_orders,
         )
 
     def list_stock_policies(
@@ -1465,6 +1467,7 @@ class AsyncCalls:
         plant_id: int = 0,
         to_replenish: bool = False,
         consistency: m.Consistency | None = None,
+        count_late_orders: bool = False,
         page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.KeptStock]:
@@ -1479,6 +1482,7 @@ class AsyncCalls:
             plant_id=plant_id,
             to_replenish=to_replenish,
             consistency=consistency,
+            count_late_orders=count_late_orders,
         )
 
     def list_lots(
@@ -3169,6 +3173,7 @@ class Calls:
         *,
         plant_id: int = 0,
         consistency: m.Consistency | None = None,
+        count_late_orders: bool = False,
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.StockLevel]:
@@ -3180,6 +3185,7 @@ class Calls:
             descending,
             plant_id=plant_id,
             consistency=consistency,
+            count_late_orders=count_late_orders,
         )
 
     def list_stock_policies(
@@ -3188,6 +3194,7 @@ class Calls:
         plant_id: int = 0,
         to_replenish: bool = False,
         consistency: m.Consistency | None = None,
+        count_late_orders: bool = False,
         page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.KeptStock]:
@@ -3202,6 +3209,7 @@ class Calls:
             plant_id=plant_id,
             to_replenish=to_replenish,
             consistency=consistency,
+            count_late_orders=count_late_orders,
         )
 
     def list_lots(

@@ -16,12 +16,14 @@ from typing import Literal, TypeAlias
 
 from .enums import OpenEnum
 from .fields import (
+    NO_LIST_GIVEN,
     NOT_GIVEN,
     Bytes,
     BytesOrNone,
     Copyable,
     Date,
     Duration,
+    DurationSetting,
     Exact,
     ExactOrNone,
     LegAmounts,
@@ -32,98 +34,9 @@ from .fields import (
     Reference,
     ReferenceList,
     ReferenceOrNone,
+    ReferenceSetting,
     Timestamp,
 )
-
-
-class Role(OpenEnum):
-    """A set of operations that a principal may perform. Every role includes read access to its scope."""
-
-    UNSPECIFIED = 0
-    # Read-only access.
-    READER = 1
-    # May transfer money and goods, and trade.
-    TRADER = 2
-    # May manage stock, planning and production.
-    PLANNER = 3
-    # May manage assets, accounts, markets and plants, and operate the cluster.
-    OPERATOR = 4
-    # May manage principals, roles and tokens.
-    ADMINISTRATOR = 5
-    # May force a transaction past the limits of accounts and, as an operator of a name prefix, create money.
-    CONTROLLER = 6
-
-
-class AuditAct(OpenEnum):
-    """The kind of an audited action that is not a ledger command."""
-
-    UNSPECIFIED = 0
-    # The caller made a request without the required permission.
-    REFUSED = 1
-    # The caller performed a cluster operation, such as a membership change or a backup.
-    OPERATED = 2
-    # The caller read the audit trail.
-    AUDITED = 3
-
-
-class AccountType(OpenEnum):
-    """The class of an account in the chart of accounts. It determines the account's normal side."""
-
-    UNSPECIFIED = 0
-    # Something that the business owns, such as its bank account. The normal side is debit.
-    ASSET = 1
-    # Something that the business owes, such as a customer's wallet. The normal side is credit.
-    LIABILITY = 2
-    # The owners' share. The normal side is credit.
-    EQUITY = 3
-    # Income, such as fees earned. The normal side is credit.
-    REVENUE = 4
-    # A cost. The normal side is debit.
-    EXPENSE = 5
-
-
-class EntrySide(OpenEnum):
-    """A side of an account. The ledger's `posted` balance is credits minus debits, so a debit balance is negative."""
-
-    UNSPECIFIED = 0
-    DEBIT = 1
-    CREDIT = 2
-
-
-class LegChange(OpenEnum):
-    """What happened to a leg of a transaction."""
-
-    UNSPECIFIED = 0
-    # The leg of an immediate transaction moved its amount.
-    POSTED = 1
-    # The leg of a pending transaction reserved its amount.
-    HELD = 2
-    # The hold was increased, or its expiry changed.
-    INCREASED = 3
-    # Part of the hold was posted, and the remainder stays held.
-    CAPTURED = 4
-    # The last capture was posted, and the remainder was released.
-    SETTLED = 5
-    # The hold was voided.
-    VOIDED = 6
-    # The hold expired.
-    EXPIRED = 7
-
-
-class GatewayAction(OpenEnum):
-    """Gateway action."""
-
-    UNSPECIFIED = 0
-    # Takes the session, and creates it if necessary. If another connection owns the session, the claim only contests
-    # it. Unless that owner saves within 3 seconds, the next claim takes the session. GetGatewaySession shows the
-    # outcome.
-    CLAIM = 1
-    # Stores `data`, and responds to a claim.
-    SAVE = 2
-    # Gives up the session, so that the next claim takes it at once.
-    RELEASE = 3
-    # Discards the session's data, and takes the session from its owner.
-    FORGET = 4
 
 
 class AssetKind(OpenEnum):
@@ -609,6 +522,112 @@ class Rejection(OpenEnum):
     NOTIONAL_BELOW_MIN = 200
     # The partly filled order has another maximum fee than its account has now. Cancel it, and enter a new order.
     MAXIMUM_FEE_CHANGED = 201
+    # The event is not a stock movement that this command can refer to.
+    UNKNOWN_MOVEMENT = 202
+    # The movement has been cancelled.
+    MOVEMENT_CANCELLED = 203
+    # A later command has used, counted or repriced the goods. Cancel that movement first, or post the opposite one.
+    LATER_MOVEMENT_STANDS = 204
+    # The movement precedes feature level 5, or too many later movements have followed it.
+    MOVEMENT_TOO_OLD = 205
+    # The supplier's unassigned receipts are not exactly this quantity. Name the receipt.
+    RECEIPT_REQUIRED = 206
+    # The finished units require materials that have not been issued. Issue them, or specify what is to happen.
+    MATERIALS_NOT_ISSUED = 207
+    # The work order holds materials that no finished unit has used. Return them, or specify what is to happen.
+    MATERIALS_UNUSED = 208
+    # The demand line is for another item or another customer, or the goods do not leave the plant.
+    NOT_THE_ORDER_LINE = 209
+
+
+class Role(OpenEnum):
+    """A set of operations that a principal may perform. Every role includes read access to its scope."""
+
+    UNSPECIFIED = 0
+    # Read-only access.
+    READER = 1
+    # May transfer money and goods, and trade.
+    TRADER = 2
+    # May manage stock, planning and production.
+    PLANNER = 3
+    # May manage assets, accounts, markets and plants, and operate the cluster.
+    OPERATOR = 4
+    # May manage principals, roles and tokens.
+    ADMINISTRATOR = 5
+    # May force a transaction past the limits of accounts and, as an operator of a name prefix, create money.
+    CONTROLLER = 6
+
+
+class AuditAct(OpenEnum):
+    """The kind of an audited action that is not a ledger command."""
+
+    UNSPECIFIED = 0
+    # The caller made a request without the required permission.
+    REFUSED = 1
+    # The caller performed a cluster operation, such as a membership change or a backup.
+    OPERATED = 2
+    # The caller read the audit trail.
+    AUDITED = 3
+
+
+class AccountType(OpenEnum):
+    """The class of an account in the chart of accounts. It determines the account's normal side."""
+
+    UNSPECIFIED = 0
+    # Something that the business owns, such as its bank account. The normal side is debit.
+    ASSET = 1
+    # Something that the business owes, such as a customer's wallet. The normal side is credit.
+    LIABILITY = 2
+    # The owners' share. The normal side is credit.
+    EQUITY = 3
+    # Income, such as fees earned. The normal side is credit.
+    REVENUE = 4
+    # A cost. The normal side is debit.
+    EXPENSE = 5
+
+
+class EntrySide(OpenEnum):
+    """A side of an account. The ledger's `posted` balance is credits minus debits, so a debit balance is negative."""
+
+    UNSPECIFIED = 0
+    DEBIT = 1
+    CREDIT = 2
+
+
+class LegChange(OpenEnum):
+    """What happened to a leg of a transaction."""
+
+    UNSPECIFIED = 0
+    # The leg of an immediate transaction moved its amount.
+    POSTED = 1
+    # The leg of a pending transaction reserved its amount.
+    HELD = 2
+    # The hold was increased, or its expiry changed.
+    INCREASED = 3
+    # Part of the hold was posted, and the remainder stays held.
+    CAPTURED = 4
+    # The last capture was posted, and the remainder was released.
+    SETTLED = 5
+    # The hold was voided.
+    VOIDED = 6
+    # The hold expired.
+    EXPIRED = 7
+
+
+class GatewayAction(OpenEnum):
+    """Gateway action."""
+
+    UNSPECIFIED = 0
+    # Takes the session, and creates it if necessary. If another connection owns the session, the claim only contests
+    # it. Unless that owner saves within 3 seconds, the next claim takes the session. GetGatewaySession shows the
+    # outcome.
+    CLAIM = 1
+    # Stores `data`, and responds to a claim.
+    SAVE = 2
+    # Gives up the session, so that the next claim takes it at once.
+    RELEASE = 3
+    # Discards the session's data, and takes the session from its owner.
+    FORGET = 4
 
 
 class Source(OpenEnum):
@@ -635,6 +654,8 @@ class StockMoveKind(OpenEnum):
     RETURN = 7
     # A product moved into production for disassembly, or a recovered part moved back into stock.
     DISASSEMBLY = 8
+    # An earlier movement was cancelled.
+    CANCELLATION = 9
 
 
 class OverIssue(OpenEnum):
@@ -680,6 +701,30 @@ class WorkOrderChange(OpenEnum):
     CLOSE = 4
     # Cancels the order before completion and releases its reservations.
     CANCEL = 5
+
+
+class UnusedMaterials(OpenEnum):
+    """What happens to the unused materials of a work order that is closed or cancelled."""
+
+    UNSPECIFIED = 0
+    # The command is rejected with MATERIALS_UNUSED.
+    REFUSE = 1
+    # They return to stock.
+    RETURN = 2
+    # They are written off as scrap.
+    SCRAP = 3
+
+
+class MissingIssues(OpenEnum):
+    """What a completion does about the materials that its units require, and that have not been issued."""
+
+    UNSPECIFIED = 0
+    # The command is rejected with MATERIALS_NOT_ISSUED.
+    REFUSE = 1
+    # They are issued now.
+    ISSUE = 2
+    # They stay in stock, and the products cost only what was issued.
+    SKIP = 3
 
 
 class PlanState(OpenEnum):
@@ -1013,6 +1058,171 @@ class TraceDirection(OpenEnum):
 
 
 @dataclass(frozen=True, kw_only=True)
+class Position:
+    """The position in the log at which a command was applied or a read was served."""
+
+    # The Raft term of the log entry.
+    term: int = 0
+    # The index of the log entry.
+    index: int = 0
+    # The event sequence: the first event of a command, or the last event visible to a read.
+    sequence: int = 0
+
+
+@dataclass(frozen=True, kw_only=True)
+class Balance:
+    """An account's balance in one asset."""
+
+    account_id: int = 0
+    asset_id: int = 0
+    # The settled balance.
+    posted: Exact = Exact()
+    # The amount reserved by open orders, pending transfers and work orders.
+    reserved: Exact = Exact()
+    # `posted` minus `reserved` and `blocked`.
+    available: Exact = Exact()
+    # The amount by which `available` may go below zero.
+    credit_limit: Exact = Exact()
+    # Whether the account may receive the asset. Applies only to restricted accounts.
+    allowed: bool = False
+    # For a plant's location: the quantity in expired or quarantined lots.
+    blocked: Exact = Exact()
+    # For a past balance: true if `blocked` is reported as 0 because finding it would read too much history.
+    blocked_unknown: bool = False
+    # The number of postings to this balance, including those of reservations. A transaction's condition can require it.
+    version: int = 0
+    # Set if the right to issue the asset was granted or withheld, as in SetAccountAsset.
+    may_issue: bool | None = None
+    # The highest balance that the account may reach.
+    balance_max: ExactOrNone = ExactOrNone()
+    # The amounts on the account's normal side, with those of incoming holds. Unset for a past balance.
+    normal: NormalBalance | None = None
+    # The code of the asset, which the client adds.
+    asset_code: str = field(default="", compare=False)
+
+
+@dataclass(frozen=True, kw_only=True)
+class NormalBalance:
+    """
+    A balance on its account's normal side: debits minus credits for asset and expense accounts, and credits minus
+    debits for all others.
+    """
+
+    asset_id: int = 0
+    # The settled amount.
+    posted: Exact = Exact()
+    # The amount that holds will add.
+    pending_in: Exact = Exact()
+    # The amount that holds and other reservations will take.
+    pending_out: Exact = Exact()
+    # `posted` minus blocked stock and `pending_out`, except the legs that a hold pays from its own proceeds.
+    available: Exact = Exact()
+
+
+@dataclass(frozen=True, kw_only=True)
+class Posting:
+    """One signed change to a balance, and the resulting balance."""
+
+    account_id: int = 0
+    asset_id: int = 0
+    # The change to `posted`. The postings of one event sum to zero for each asset.
+    amount: Exact = Exact()
+    # The change to `reserved`.
+    hold: Exact = Exact()
+    # The settled balance after the posting.
+    posted: Exact = Exact()
+    # The reserved amount after the posting.
+    reserved: Exact = Exact()
+    # The posting's serial number within this balance. Numbers start at 1 and have no gaps, so a missing posting in a
+    # statement can be detected.
+    number: int = 0
+
+
+@dataclass(frozen=True, kw_only=True)
+class Consistency:
+    """The consistency level of a read."""
+
+    # The read sees every command that was acknowledged before the read was sent. This is the default.
+    linearizable: bool | None = None
+    # The read waits until the node has applied the event with this sequence.
+    at_least_sequence: int | None = None
+    # The read is served immediately from the node's local state, which may be out of date.
+    stale: bool | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class ExactPrice:
+    """The price of a quantity of an item, in the item's currency.
+
+    It can be the price of a pack, and it can be less than the currency's smallest unit. In a currency with cents, 21.00
+    per reel of 5,000 is {amount: 2100, per_quantity: 5000}, and 0.0042 per piece is {millionths: 420000, per_quantity:
+    1}.
+    """
+
+    # The whole part of the price, in the currency's smallest unit.
+    amount: int = 0
+    # The rest of the price, in millionths of the currency's smallest unit: 0 to 999,999.
+    millionths: int = 0
+    # The quantity that the price is for, in the item's smallest unit.
+    per_quantity: int = 0
+
+
+@dataclass(frozen=True, kw_only=True)
+class ClearedSettings:
+    """The settings that a command sets to zero, false or empty, which removes a limit.
+
+    Protobuf does not distinguish those values from an omitted field. A command that has this message, even an empty
+    one, keeps every other setting that is zero, false or empty in the request. At API level 5, an omitted message
+    counts as an empty one.
+    """
+
+    # Resets every setting that the command omits, as below API level 5.
+    all: bool = False
+    # For SetAccountAsset.
+    allowed: bool = False
+    credit_limit: bool = False
+    # For SetTradingLimits.
+    order_max: bool = False
+    open_max: bool = False
+    position_max: bool = False
+    # For SetPriceBands.
+    static_band: bool = False
+    dynamic_band: bool = False
+    auction_seconds: bool = False
+    # For SetAuctionRules.
+    extension_seconds: bool = False
+    extensions_max: bool = False
+    random_end_seconds: bool = False
+    nearest_limit: bool = False
+    # For SetFeeTier.
+    maker_fee: bool = False
+    taker_fee: bool = False
+    unit_fees: bool = False
+    # For SetQuoteProtection.
+    traded_max: bool = False
+    net_max: bool = False
+    block_ms: bool = False
+    # For SetRateLimits.
+    commands_per_second: bool = False
+    reads_per_second: bool = False
+    # For SetStockPolicy and DefineItem.
+    safety_stock: bool = False
+    reorder_point: bool = False
+    maximum: bool = False
+    from_location_id: bool = False
+    lead_days: bool = False
+    lot_rule: bool = False
+    standard_cost: bool = False
+    phantom: bool = False
+    lot_tracked: bool = False
+    # For SetWorkCentre.
+    seconds_per_day: bool = False
+    days: bool = False
+    # For SetCalendar.
+    holidays: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
 class Right:
     """A permission: a role and the scope that it applies to."""
 
@@ -1051,15 +1261,20 @@ class SetRole:
 
 @dataclass(frozen=True, kw_only=True)
 class SetRateLimits:
-    """Replaces a principal's rate limits. They apply at once, also to open sessions."""
+    """Sets a principal's rate limits. They apply at once, also to open sessions."""
 
     principal: str = ""
     limits: RateLimits | None = None
+    # The settings to set to zero or to remove. It is never set in an event.
+    clear: ClearedSettings | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
 class RateLimits:
-    """The rate limits of one principal. An omitted limit is that of the node's configuration, and 0 means no limit."""
+    """The rate limits of one principal.
+
+    A limit that is not set is that of the node's configuration, and 0 means no limit.
+    """
 
     commands_per_second: int | None = None
     # Other calls, and new streams, on each node.
@@ -1385,9 +1600,8 @@ class ClosePeriod:
 class MarkClosingEntry:
     """Marks an earlier transaction or transfer as a closing entry, or as an ordinary one.
 
-    Income statements omit a closing entry and its reversals, if it posts only to revenue, expense and equity accounts.
-    The newest mark applies, and overrides the metadata `entry`. A mark changes no balance, so the entry may be in a
-    closed period.
+    Income statements omit a closing entry and its reversals. The newest mark applies, and overrides the metadata
+    `entry`. A mark changes no balance, so the entry may be in a closed period.
     """
 
     # The id of the transaction or transfer, which must be within the key window. A reversal has no mark of its own.
@@ -1537,116 +1751,6 @@ class GatewaySessionUpdated:
 
 
 @dataclass(frozen=True, kw_only=True)
-class Position:
-    """The position in the log at which a command was applied or a read was served."""
-
-    # The Raft term of the log entry.
-    term: int = 0
-    # The index of the log entry.
-    index: int = 0
-    # The event sequence: the first event of a command, or the last event visible to a read.
-    sequence: int = 0
-
-
-@dataclass(frozen=True, kw_only=True)
-class Balance:
-    """An account's balance in one asset."""
-
-    account_id: int = 0
-    asset_id: int = 0
-    # The settled balance.
-    posted: Exact = Exact()
-    # The amount reserved by open orders, pending transfers and work orders.
-    reserved: Exact = Exact()
-    # `posted` minus `reserved` and `blocked`.
-    available: Exact = Exact()
-    # The amount by which `available` may go below zero.
-    credit_limit: Exact = Exact()
-    # Whether the account may receive the asset. Applies only to restricted accounts.
-    allowed: bool = False
-    # For a plant's location: the quantity in expired or quarantined lots.
-    blocked: Exact = Exact()
-    # For a past balance: true if `blocked` is reported as 0 because finding it would read too much history.
-    blocked_unknown: bool = False
-    # The number of postings to this balance, including those of reservations. A transaction's condition can require it.
-    version: int = 0
-    # Set if the right to issue the asset was granted or withheld, as in SetAccountAsset.
-    may_issue: bool | None = None
-    # The highest balance that the account may reach.
-    balance_max: ExactOrNone = ExactOrNone()
-    # The amounts on the account's normal side, with those of incoming holds. Unset for a past balance.
-    normal: NormalBalance | None = None
-    # The code of the asset, which the client adds.
-    asset_code: str = field(default="", compare=False)
-
-
-@dataclass(frozen=True, kw_only=True)
-class NormalBalance:
-    """
-    A balance on its account's normal side: debits minus credits for asset and expense accounts, and credits minus
-    debits for all others.
-    """
-
-    asset_id: int = 0
-    # The settled amount.
-    posted: Exact = Exact()
-    # The amount that holds will add.
-    pending_in: Exact = Exact()
-    # The amount that holds and other reservations will take.
-    pending_out: Exact = Exact()
-    # `posted` minus `pending_out` and blocked stock.
-    available: Exact = Exact()
-
-
-@dataclass(frozen=True, kw_only=True)
-class Posting:
-    """One signed change to a balance, and the resulting balance."""
-
-    account_id: int = 0
-    asset_id: int = 0
-    # The change to `posted`. The postings of one event sum to zero for each asset.
-    amount: Exact = Exact()
-    # The change to `reserved`.
-    hold: Exact = Exact()
-    # The settled balance after the posting.
-    posted: Exact = Exact()
-    # The reserved amount after the posting.
-    reserved: Exact = Exact()
-    # The posting's serial number within this balance. Numbers start at 1 and have no gaps, so a missing posting in a
-    # statement can be detected.
-    number: int = 0
-
-
-@dataclass(frozen=True, kw_only=True)
-class Consistency:
-    """The consistency level of a read."""
-
-    # The read sees every command that was acknowledged before the read was sent. This is the default.
-    linearizable: bool | None = None
-    # The read waits until the node has applied the event with this sequence.
-    at_least_sequence: int | None = None
-    # The read is served immediately from the node's local state, which may be out of date.
-    stale: bool | None = None
-
-
-@dataclass(frozen=True, kw_only=True)
-class ExactPrice:
-    """The price of a quantity of an item, in the item's currency.
-
-    It can be the price of a pack, and it can be less than the currency's smallest unit. In a currency with cents, 21.00
-    per reel of 5,000 is {amount: 2100, per_quantity: 5000}, and 0.0042 per piece is {millionths: 420000, per_quantity:
-    1}.
-    """
-
-    # The whole part of the price, in the currency's smallest unit.
-    amount: int = 0
-    # The rest of the price, in millionths of the currency's smallest unit: 0 to 999,999.
-    millionths: int = 0
-    # The quantity that the price is for, in the item's smallest unit.
-    per_quantity: int = 0
-
-
-@dataclass(frozen=True, kw_only=True)
 class DescribeItem:
     """Updates an item's details. Unset fields keep their values. A list that is set replaces the previous list."""
 
@@ -1775,8 +1879,10 @@ class SetStockPolicy:
     item_id: Reference = Reference()
     # The location that the policy applies to; 0 for the whole plant.
     location_id: Reference = Reference()
-    # The new policy. Leave unset to remove the policy.
+    # The new policy. Leave unset, with `clear.all` at API level 5, to remove the policy.
     policy: StockPolicy | None = None
+    # The settings to set to zero or to remove. It is never set in an event.
+    clear: ClearedSettings | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -1785,17 +1891,17 @@ class StockPolicy:
 
     # The stock that planning keeps in reserve. A plant's safety stock is at least the sum of its locations' safety
     # stocks.
-    safety_stock: Exact = Exact()
+    safety_stock: Copyable = Copyable()
     # The level at or below which the item should be replenished; 0 disables the reorder point.
-    reorder_point: Exact = Exact()
+    reorder_point: Copyable = Copyable()
     # The level that replenishment fills up to; 0 orders only what is needed. If set, it must be above the reorder point
     # and at least the safety stock.
-    maximum: Exact = Exact()
+    maximum: Copyable = Copyable()
     # The location that supplies the item by transfer. For a plant's policy it must be in another plant; for a
     # location's policy it must be in the same plant.
-    from_location_id: Reference = Reference()
+    from_location_id: ReferenceSetting = ReferenceSetting()
     # The lead time of a transfer between plants, in working days.
-    lead_days: int = 0
+    lead_days: int = NOT_GIVEN
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -1805,8 +1911,10 @@ class SetWorkCentre:
     plant_id: int = 0
     # The work centre's name, as used in operations.
     work_centre: str = ""
-    # The new capacity. If unset, the work centre uses the plant's working time.
+    # The new capacity. Leave unset, with `clear.all` at API level 5, to use the plant's working time.
     capacity: Capacity | None = None
+    # The settings to set to zero or to remove. It is never set in an event.
+    clear: ClearedSettings | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -1814,9 +1922,9 @@ class Capacity:
     """The working time of a work centre. For two machines, specify twice the time."""
 
     # The working time on each of the plant's working days.
-    seconds_per_day: Duration = Duration()
+    seconds_per_day: DurationSetting = DurationSetting()
     # Up to 200 exceptions for specific days, in ascending order. They may also fall on the plant's non-working days.
-    days: Sequence[DayCapacity] = ()
+    days: Sequence[DayCapacity] = NO_LIST_GIVEN
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -1861,9 +1969,11 @@ class SetCalendar:
     # The working days of the week as a bit mask, with bit 0 for Monday. At least one bit must be set.
     weekdays: int = 0
     # Up to 366 non-working days, in ascending order.
-    holidays: Sequence[int] = ()
+    holidays: Sequence[int] = NO_LIST_GIVEN
     # The working time per day.
     seconds_per_day: Duration = Duration()
+    # The settings to set to zero or to remove. It is never set in an event.
+    clear: ClearedSettings | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -1877,22 +1987,24 @@ class DefineItem:
     source: Source = Source.UNSPECIFIED
     # The lead time in working days. For a bought item, this is the time from order to receipt. For a made item, the
     # lead time is this value or the duration of its operations, whichever is longer.
-    lead_days: int = 0
+    lead_days: int = NOT_GIVEN
     # The rule for order quantities. If unset, exactly the required quantity is ordered (lot-for-lot).
     lot_rule: LotRule | None = None
     # The stock that planning keeps in reserve.
-    safety_stock: Exact = Exact()
+    safety_stock: Copyable = Copyable()
     # The level at or below which ListReorder lists the item; 0 disables the reorder point.
-    reorder_point: Exact = Exact()
+    reorder_point: Copyable = Copyable()
     # The cost of one whole unit, in the item's currency.
-    standard_cost: Exact = Exact()
+    standard_cost: Copyable = Copyable()
     # The currency in which the item is costed.
     currency_asset_id: Reference = Reference()
     # Whether units are tracked by lot number. Can be enabled only if no account has ever held the asset.
-    lot_tracked: bool = False
+    lot_tracked: bool = NOT_GIVEN
     # Whether the item is a phantom, which is never stocked. A work order that needs a phantom requires the phantom's
     # components instead, and also yields the phantom's by-products.
-    phantom: bool = False
+    phantom: bool = NOT_GIVEN
+    # The settings to set to zero or to remove. It is never set in an event.
+    clear: ClearedSettings | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -1988,6 +2100,14 @@ class ReceiveStock:
 
 
 @dataclass(frozen=True, kw_only=True)
+class OrderLine:
+    """A line of a customer order, or of another firmed plan."""
+
+    plan_id: int = 0
+    line_id: int = 0
+
+
+@dataclass(frozen=True, kw_only=True)
 class IssueStock:
     """Issues goods from a location to another account."""
 
@@ -1997,6 +2117,9 @@ class IssueStock:
     to_account_id: Reference = Reference()
     # The lot to issue from. If empty, the lots that expire first are used, then the oldest.
     lot: str = ""
+    # The demand line that the goods fill. If unset, they fill the receiver's customer orders and then the other firmed
+    # plans, earliest due day first.
+    order_line: OrderLine | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2010,6 +2133,8 @@ class AdjustStock:
     lot: str = ""
     # The reason: 1 to 24 printable ASCII characters without spaces.
     reason: str = ""
+    # Rejects a lot-tracked item without `lot`. API level 5 always does.
+    require_lot: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2026,6 +2151,8 @@ class CountStock:
     counted: Exact = Exact()
     lot: str = ""
     reason: str = ""
+    # Rejects a lot-tracked item without `lot`. API level 5 always does.
+    require_lot: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2094,6 +2221,9 @@ class SetWorkOrder:
 
     work_order_id: int = 0
     change: WorkOrderChange = WorkOrderChange.UNSPECIFIED
+    # What happens to the issued materials that no finished unit has used, if the change ends the order. The default is
+    # REFUSE at API level 5, and SCRAP below it.
+    unused_materials: UnusedMaterials = UnusedMaterials.UNSPECIFIED
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2150,6 +2280,9 @@ class CompleteWorkOrder:
     loss: Exact = Exact()
     # The lot number of the good units. If empty, lot-tracked goods are assigned a number.
     lot: str = ""
+    # What happens if the finished units require more material than has been issued, and the order does not backflush.
+    # The default is REFUSE at API level 5, and SKIP below it.
+    missing_issues: MissingIssues = MissingIssues.UNSPECIFIED
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2225,6 +2358,12 @@ class StockMoved:
     # The lot specified in the command, if any.
     lot: str = ""
     reason: str = ""
+    # The demand line that an issue named, if any.
+    order_line: OrderLine | None = None
+    # For a cancellation: the event of the cancelled movement. The accounts are those of that movement, exchanged.
+    cancelled_sequence: int = 0
+    # For a cancellation: the kind of the cancelled movement.
+    cancelled_kind: StockMoveKind = StockMoveKind.UNSPECIFIED
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2519,6 +2658,12 @@ class ReceivePurchase:
     # If set, the command also receives the goods into stock. Leave unset if the goods are already in the ledger because
     # they were bought on a market or received separately.
     receipt: PurchaseReceipt | None = None
+    # Without `receipt`: the event that brought the goods into stock. If unset, the newest unassigned receipts from the
+    # purchase's supplier are assigned to it, those without a price first.
+    earlier_receipt_sequence: int = 0
+    # Rejects the command with RECEIPT_REQUIRED if that would be a choice among several receipts. API level 5 always
+    # does.
+    refuse_ambiguous: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2694,6 +2839,9 @@ class PurchaseReceived:
 
     purchase: Purchase | None = None
     quantity: Exact = Exact()
+    # If the goods were already in stock: the events that brought them. 0 stands for receipts that are no longer kept
+    # apart.
+    receipt_sequences: Sequence[int] = ()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -2987,6 +3135,9 @@ class ReceiptTerms:
     # For goods that a customer returns: the sequence of the event that delivered them. The goods are valued at the cost
     # of that delivery.
     delivery_sequence: int = 0
+    # Whether a return reopens the demand lines that its delivery filled, so that the goods are delivered again. The
+    # default is true at API level 5, and false below it.
+    reopen_demand: bool | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3093,6 +3244,55 @@ class RevalueStock:
     added_value: ExactOrNone = ExactOrNone()
     # The reason: 1 to 24 printable ASCII characters without spaces.
     reason: str = ""
+
+
+@dataclass(frozen=True, kw_only=True)
+class CancelMovement:
+    """Cancels a receipt, an issue, an adjustment, a count, scrap, a move or a return to a supplier.
+
+    It restores the quantity, lots, value, demand and purchase that the movement changed. If a later movement depends on
+    it, the command is rejected with LATER_MOVEMENT_STANDS, and the rejection's figures name that movement.
+    """
+
+    # The sequence in the movement's result, or that of its StockMoved event.
+    movement_sequence: int = 0
+    # The reason: 1 to 24 printable ASCII characters without spaces.
+    reason: str = ""
+
+
+@dataclass(frozen=True, kw_only=True)
+class PurchaseRestored:
+    """A receipt or a return of a purchase was cancelled. The preceding event moved the stock."""
+
+    purchase: Purchase | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class CorrectPrice:
+    """Replaces the price of received goods, such as with that of the supplier's invoice.
+
+    The difference follows the goods into work orders, products and deliveries. Goods that have gone back to the
+    supplier keep their price. The command can be repeated with another price.
+    """
+
+    # The goods of one receipt: the sequence in its result.
+    receipt_sequence: int | None = None
+    # The goods of all receipts of a purchase that is ordered and still open.
+    purchase_id: int | None = None
+    price: ExactPrice | None = None
+    # The reason, such as the invoice's number: 1 to 24 printable ASCII characters without spaces.
+    reason: str = ""
+
+
+@dataclass(frozen=True, kw_only=True)
+class PriceCorrected:
+    """The price of received goods was replaced."""
+
+    plant_id: int = 0
+    item_id: int = 0
+    # The quantity that has the new price.
+    quantity: Exact = Exact()
+    correction: CorrectPrice | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3261,7 +3461,7 @@ class SetQuoteProtection:
     """Limits how much of an asset an account's quotes may trade within a window.
 
     The fill that reaches a limit stands. All quotes of the account are then cancelled before the next fill, and new
-    ones are rejected with QUOTING_BLOCKED. Without either limit, the command removes the protection.
+    ones are rejected with QUOTING_BLOCKED. Clearing both limits removes the protection.
     """
 
     account_id: Reference = Reference()
@@ -3275,7 +3475,9 @@ class SetQuoteProtection:
     net_max: NonZero = NonZero("that there is no limit")
     # The time for which new quotes are then rejected, up to 86,400,000. With 0, only `MassQuote.reset_protection` ends
     # the block.
-    block_ms: int = 0
+    block_ms: int = NOT_GIVEN
+    # The settings to set to zero or to remove. It is never set in an event.
+    clear: ClearedSettings | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3366,12 +3568,14 @@ class RejectionFigures:
     unknown_name: str = ""
     # The account that has to confirm the trade report.
     waiting_for_account_id: int = 0
-    # The event that cancelled the trade.
+    # The event that cancelled the trade or the stock movement.
     cancelled_at_sequence: int = 0
     # The correction that replaced the trade.
     replaced_by_trade_id: int = 0
     # True if the caller may not read the account that the rejection concerns. No other field is set then.
     hidden: bool = False
+    # The later movement that prevents a cancellation.
+    later_movement_sequence: int = 0
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3379,9 +3583,9 @@ class FeeRates:
     """Fee rates, in hundredths of a basis point (10^-6) of the notional."""
 
     # The rate as the resting order. A negative rate is a rebate.
-    maker_fee: int = 0
+    maker_fee: int = NOT_GIVEN
     # The rate as the incoming order.
-    taker_fee: int = 0
+    taker_fee: int = NOT_GIVEN
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3435,11 +3639,12 @@ class SetFeeTier:
     tier: str = ""
     # The market to which the rates apply; 0 means every market for which the tier has no rates of its own.
     market_id: int = 0
-    # The new rates. Leave unset to remove them.
+    # The new rates. Leave unset, with `clear.all` at API level 5, to remove them.
     rates: FeeRates | None = None
-    # The fees per unit that replace the market's. They require `rates` and `market_id`. Without them, the tier has
-    # none.
+    # The fees per unit that replace the market's. They require `rates` and `market_id`.
     unit_fees: UnitFees | None = None
+    # The settings to set to zero or to remove. It is never set in an event.
+    clear: ClearedSettings | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3490,11 +3695,14 @@ class SetAuctionRules:
     """Sets how a market's auctions end."""
 
     market_id: int = 0
-    # The new rules. Leave unset to restore the defaults: up to three extensions, and no random end.
+    # The new rules. Leave unset, with `clear.all` at API level 5, to restore the defaults: up to three extensions, and
+    # no random end.
     rules: AuctionRules | None = None
     # A secret random number from which the random delay of each auction's end is derived. Required if
     # `random_end_seconds` is set. Always 0 in events.
     seed: int = 0
+    # The settings to set to zero or to remove. It is never set in an event.
+    clear: ClearedSettings | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3502,14 +3710,14 @@ class AuctionRules:
     """Auction rules."""
 
     # The duration of an extension, up to 3,600 seconds. 0 uses the price bands' `auction_seconds`.
-    extension_seconds: Lifetime = Lifetime()
+    extension_seconds: LifetimeSetting = LifetimeSetting()
     # The maximum number of times that an auction is extended because its price is outside the bands, up to 20.
-    extensions_max: int = 0
+    extensions_max: int = NOT_GIVEN
     # The maximum random delay of an auction's timed end, up to 3,600 seconds.
-    random_end_seconds: Duration = Duration()
+    random_end_seconds: DurationSetting = DurationSetting()
     # If several prices are equally good, use the limit order price that is nearest to the reference price, and the
     # higher of two that are equally near. By default, the auction price can lie between the orders' prices.
-    nearest_limit: bool = False
+    nearest_limit: bool = NOT_GIVEN
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3916,6 +4124,8 @@ class Command:
     set_quote_protection: SetQuoteProtection | None = None
     set_rate_limits: SetRateLimits | None = None
     mark_closing_entry: MarkClosingEntry | None = None
+    cancel_movement: CancelMovement | None = None
+    correct_price: CorrectPrice | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -3968,28 +4178,6 @@ class SetAccountState:
     state: AccountState = AccountState.UNSPECIFIED
     # Lifts the freeze that `state` names, and keeps a freeze of the other side. It is never set in an event.
     lift: bool = False
-
-
-@dataclass(frozen=True, kw_only=True)
-class ClearedSettings:
-    """The settings that a command sets to zero or false, which removes a limit.
-
-    Protobuf does not distinguish those values from an omitted field. A command that has this message, even an empty
-    one, keeps every other setting that is zero or false in the request. At API level 5, an omitted message counts as an
-    empty one.
-    """
-
-    # For SetAccountAsset.
-    allowed: bool = False
-    credit_limit: bool = False
-    # For SetTradingLimits.
-    order_max: bool = False
-    open_max: bool = False
-    position_max: bool = False
-    # For SetPriceBands.
-    static_band: bool = False
-    dynamic_band: bool = False
-    auction_seconds: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4088,7 +4276,7 @@ class SetTradingHours:
     """Replaces a market's calendar and schedule.
 
     The market moves to its scheduled phase now, unless it is suspended or was halted manually. Without `calendar` and
-    `changes`, the command removes both.
+    `changes`, the command removes both, which requires `clear.all` at API level 5.
     """
 
     market_id: int = 0
@@ -4097,6 +4285,8 @@ class SetTradingHours:
     changes: Sequence[PhaseChange] = ()
     # The trading hours. They also define the trading day of the market's statistics.
     calendar: TradingCalendar | None = None
+    # The settings to set to zero or to remove. It is never set in an event.
+    clear: ClearedSettings | None = None
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -5664,8 +5854,8 @@ class Repair:
 class Figures:
     """Replication metrics of the responding node since it started."""
 
-    # The number of periods without a leader. These are leader changes, and gaps in contact longer than the leader's
-    # lease.
+    # The number of periods without a leader. These are leader changes, and gaps in contact longer than the maximum
+    # election timeout.
     leaderless_count: int = 0
     leaderless_last_ms: int = 0
     leaderless_total_ms: int = 0
@@ -6963,6 +7153,9 @@ class StockLevel:
     maximum: Exact = Exact()
     # The quantity to order, as in KeptStock. Only ListReorder sets it.
     to_replenish: Exact = Exact()
+    # The part of `on_order` that does not count, because it arrives after the item's lead time. Only ListReorder sets
+    # it.
+    late_on_order: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -7112,6 +7305,8 @@ class KeptStock:
     # safety stock. It then fills the stock to the maximum, rounded down to the order multiple. But it always raises the
     # stock above the reorder point and to the safety stock, and is rounded up to the minimum order and the multiple.
     to_replenish: Exact = Exact()
+    # The part of `on_order` that arrives after the lead time, and that `to_replenish` therefore does not count.
+    late_on_order: Exact = Exact()
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -7311,6 +7506,8 @@ EventKind: TypeAlias = Literal[
     "quote_protection_triggered",
     "rate_limits_set",
     "closing_entry_marked",
+    "purchase_restored",
+    "price_corrected",
     "market_suspended",
     "reference_price_set",
     "auction_rules_set",
@@ -7423,6 +7620,8 @@ EventBody: TypeAlias = (
     | QuoteProtectionTriggered
     | SetRateLimits
     | ClosingEntryMarked
+    | PurchaseRestored
+    | PriceCorrected
     | SuspendMarket
     | SetReferencePrice
     | SetAuctionRules
@@ -7547,4 +7746,6 @@ CommandBody: TypeAlias = (
     | SetQuoteProtection
     | SetRateLimits
     | MarkClosingEntry
+    | CancelMovement
+    | CorrectPrice
 )

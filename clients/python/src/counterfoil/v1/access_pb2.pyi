@@ -1,4 +1,5 @@
 from counterfoil.v1 import options_pb2 as _options_pb2
+from counterfoil.v1 import types_pb2 as _types_pb2
 from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
@@ -71,12 +72,14 @@ class SetRole(_message.Message):
     def __init__(self, principal: _Optional[str] = ..., right: _Optional[_Union[Right, _Mapping]] = ..., granted: bool = ...) -> None: ...
 
 class SetRateLimits(_message.Message):
-    __slots__ = ("principal", "limits")
+    __slots__ = ("principal", "limits", "clear")
     PRINCIPAL_FIELD_NUMBER: _ClassVar[int]
     LIMITS_FIELD_NUMBER: _ClassVar[int]
+    CLEAR_FIELD_NUMBER: _ClassVar[int]
     principal: str
     limits: RateLimits
-    def __init__(self, principal: _Optional[str] = ..., limits: _Optional[_Union[RateLimits, _Mapping]] = ...) -> None: ...
+    clear: _types_pb2.ClearedSettings
+    def __init__(self, principal: _Optional[str] = ..., limits: _Optional[_Union[RateLimits, _Mapping]] = ..., clear: _Optional[_Union[_types_pb2.ClearedSettings, _Mapping]] = ...) -> None: ...
 
 class RateLimits(_message.Message):
     __slots__ = ("commands_per_second", "reads_per_second")

@@ -21,7 +21,7 @@ from counterfoil.v1 import supply_pb2 as counterfoil_dot_v1_dot_supply__pb2
 from counterfoil.v1 import types_pb2 as counterfoil_dot_v1_dot_types__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1e\x63ounterfoil/v1/inventory.proto\x12\x0e\x63ounterfoil.v1\x1a counterfoil/v1/master_data.proto\x1a\x1c\x63ounterfoil/v1/options.proto\x1a\x1d\x63ounterfoil/v1/planning.proto\x1a\x1f\x63ounterfoil/v1/production.proto\x1a counterfoil/v1/stock_cause.proto\x1a\x1b\x63ounterfoil/v1/supply.proto\x1a\x1a\x63ounterfoil/v1/types.proto\"\xb0\x01\n\x0cReceiveGoods\x12-\n\x05stock\x18\x01 \x01(\x0b\x32\x1c.counterfoil.v1.ReceiveStockH\x00\x12\x33\n\x08purchase\x18\x02 \x01(\x0b\x32\x1f.counterfoil.v1.ReceivePurchaseH\x00\x12+\n\x05terms\x18\x03 \x01(\x0b\x32\x1c.counterfoil.v1.ReceiptTerms:\x04\xc8\xf3\x18\x03\x42\t\n\x07receipt\"\xa6\x01\n\x0cReceiptTerms\x12\x1e\n\x0b\x65xpires_day\x18\x01 \x01(\x05\x42\x04\xc8\xf3\x18\x08H\x00\x88\x01\x01\x12)\n\x05price\x18\x02 \x01(\x0b\x32\x1a.counterfoil.v1.ExactPrice\x12\x14\n\x0c\x61llow_excess\x18\x03 \x01(\x08\x12\x1f\n\x11\x64\x65livery_sequence\x18\x04 \x01(\x04\x42\x04\xc8\xf3\x18\x03:\x04\xc8\xf3\x18\x03\x42\x0e\n\x0c_expires_day\"\x99\x04\n\nUpdateItem\x12.\n\x08\x64\x65scribe\x18\x01 \x01(\x0b\x32\x1c.counterfoil.v1.DescribeItem\x12&\n\x06source\x18\x02 \x01(\x0e\x32\x16.counterfoil.v1.Source\x12\x1c\n\tlead_days\x18\x03 \x01(\rB\x04\xc8\xf3\x18\x11H\x00\x88\x01\x01\x12)\n\x08lot_rule\x18\x04 \x01(\x0b\x32\x17.counterfoil.v1.LotRule\x12\x30\n\x0csafety_stock\x18\x05 \x01(\x04\x42\x15\xd2\xf3\x18\x11\x64\x65scribe.asset_idH\x01\x88\x01\x01\x12\x31\n\rreorder_point\x18\x06 \x01(\x04\x42\x15\xd2\xf3\x18\x11\x64\x65scribe.asset_idH\x02\x88\x01\x01\x12:\n\rstandard_cost\x18\x07 \x01(\x04\x42\x1e\xda\xf3\x18\x1a\x64\x65scribe.asset_id.currencyH\x03\x88\x01\x01\x12\x14\n\x07phantom\x18\x08 \x01(\x08H\x04\x88\x01\x01\x12\x18\n\x0bpart_number\x18\t \x01(\tH\x05\x88\x01\x01\x12\x34\n\x0c\x65xact_prices\x18\n \x01(\x0b\x32\x1e.counterfoil.v1.SupplierPrices:\x04\xc8\xf3\x18\x03\x42\x0c\n\n_lead_daysB\x0f\n\r_safety_stockB\x10\n\x0e_reorder_pointB\x10\n\x0e_standard_costB\n\n\x08_phantomB\x0e\n\x0c_part_number\"I\n\x0eSupplierPrices\x12-\n\x06prices\x18\x01 \x03(\x0b\x32\x1d.counterfoil.v1.SupplierPrice:\x08\xc8\xf3\x18\x03\xd0\xf3\x18\x01\"w\n\x10PlacePricedOrder\x12\x31\n\x05order\x18\x01 \x01(\x0b\x32\".counterfoil.v1.PlacePurchaseOrder\x12*\n\x06prices\x18\x02 \x03(\x0b\x32\x1a.counterfoil.v1.ExactPrice:\x04\xc8\xf3\x18\x03\"\\\n\x0ePurchasePriced\x12\x19\n\x0bpurchase_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\n\x12)\n\x05price\x18\x02 \x01(\x0b\x32\x1a.counterfoil.v1.ExactPrice:\x04\xc8\xf3\x18\x03\"j\n\x10ReleaseIssuedLot\x12\x1b\n\rwork_order_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\t\x12\x16\n\x08\x61sset_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x0b\n\x03lot\x18\x03 \x01(\t\x12\x0e\n\x06reason\x18\x04 \x01(\t:\x04\xc8\xf3\x18\x03\"Q\n\x07Salvage\x12\x30\n\x0b\x64isassemble\x18\x01 \x01(\x0b\x32\x1b.counterfoil.v1.Disassemble\x12\x0e\n\x06reason\x18\x02 \x01(\t:\x04\xc8\xf3\x18\x03\"F\n\x0c\x42lockedStock\x12\x30\n\x08\x62\x61lances\x18\x01 \x03(\x0b\x32\x1e.counterfoil.v1.BlockedBalance:\x04\xc8\xf3\x18\x03\"h\n\x0e\x42lockedBalance\x12\x18\n\naccount_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\x16\n\x08\x61sset_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x1e\n\x08quantity\x18\x03 \x01(\x04\x42\x0c\xd2\xf3\x18\x08\x61sset_id:\x04\xc8\xf3\x18\x03\"\xb7\x01\n\x0cRevalueStock\x12\x16\n\x08plant_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x07\x12\x15\n\x07item_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x02\x12+\n\x05price\x18\x03 \x01(\x0b\x32\x1a.counterfoil.v1.ExactPriceH\x00\x12+\n\x0b\x61\x64\x64\x65\x64_value\x18\x04 \x01(\x03\x42\x14\xd2\xf3\x18\x10item_id.currencyH\x00\x12\x0e\n\x06reason\x18\x05 \x01(\t:\x04\xc8\xf3\x18\x03\x42\x08\n\x06\x63hange\"j\n\x0e\x43\x61rryOverValue\x12\x16\n\x08plant_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x07\x12\x15\n\x07item_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x02\x12#\n\x05value\x18\x03 \x01(\x03\x42\x14\xd2\xf3\x18\x10item_id.currency:\x04\xc8\xf3\x18\x03\"A\n\x0bStockValued\x12,\n\x07\x63hanges\x18\x01 \x03(\x0b\x32\x1b.counterfoil.v1.ValueChange:\x04\xc8\xf3\x18\x03\"\x9f\x02\n\x0bValueChange\x12\x16\n\x08plant_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x07\x12\x15\n\x07item_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x13\n\x0bin_progress\x18\x03 \x01(\x08\x12)\n\x05\x63\x61use\x18\x04 \x01(\x0e\x32\x1a.counterfoil.v1.StockCause\x12\x1b\n\rwork_order_id\x18\x05 \x01(\x04\x42\x04\xe0\xf3\x18\t\x12\x1d\n\x08quantity\x18\x06 \x01(\x03\x42\x0b\xd2\xf3\x18\x07item_id\x12#\n\x05value\x18\x07 \x01(\x03\x42\x14\xd2\xf3\x18\x10item_id.currency\x12:\n\x0eoffset_account\x18\x08 \x01(\x0e\x32\x1c.counterfoil.v1.ValueAccountB\x04\xf0\xf3\x18\x04:\x04\xc8\xf3\x18\x03\x42 \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x1e\x63ounterfoil/v1/inventory.proto\x12\x0e\x63ounterfoil.v1\x1a counterfoil/v1/master_data.proto\x1a\x1c\x63ounterfoil/v1/options.proto\x1a\x1d\x63ounterfoil/v1/planning.proto\x1a\x1f\x63ounterfoil/v1/production.proto\x1a counterfoil/v1/stock_cause.proto\x1a\x1b\x63ounterfoil/v1/supply.proto\x1a\x1a\x63ounterfoil/v1/types.proto\"\xb0\x01\n\x0cReceiveGoods\x12-\n\x05stock\x18\x01 \x01(\x0b\x32\x1c.counterfoil.v1.ReceiveStockH\x00\x12\x33\n\x08purchase\x18\x02 \x01(\x0b\x32\x1f.counterfoil.v1.ReceivePurchaseH\x00\x12+\n\x05terms\x18\x03 \x01(\x0b\x32\x1c.counterfoil.v1.ReceiptTerms:\x04\xc8\xf3\x18\x03\x42\t\n\x07receipt\"\xda\x01\n\x0cReceiptTerms\x12\x1e\n\x0b\x65xpires_day\x18\x01 \x01(\x05\x42\x04\xc8\xf3\x18\x08H\x00\x88\x01\x01\x12)\n\x05price\x18\x02 \x01(\x0b\x32\x1a.counterfoil.v1.ExactPrice\x12\x14\n\x0c\x61llow_excess\x18\x03 \x01(\x08\x12\x1f\n\x11\x64\x65livery_sequence\x18\x04 \x01(\x04\x42\x04\xc8\xf3\x18\x03\x12 \n\rreopen_demand\x18\x05 \x01(\x08\x42\x04\xf0\xf3\x18\x05H\x01\x88\x01\x01:\x04\xc8\xf3\x18\x03\x42\x0e\n\x0c_expires_dayB\x10\n\x0e_reopen_demand\"\x99\x04\n\nUpdateItem\x12.\n\x08\x64\x65scribe\x18\x01 \x01(\x0b\x32\x1c.counterfoil.v1.DescribeItem\x12&\n\x06source\x18\x02 \x01(\x0e\x32\x16.counterfoil.v1.Source\x12\x1c\n\tlead_days\x18\x03 \x01(\rB\x04\xc8\xf3\x18\x11H\x00\x88\x01\x01\x12)\n\x08lot_rule\x18\x04 \x01(\x0b\x32\x17.counterfoil.v1.LotRule\x12\x30\n\x0csafety_stock\x18\x05 \x01(\x04\x42\x15\xd2\xf3\x18\x11\x64\x65scribe.asset_idH\x01\x88\x01\x01\x12\x31\n\rreorder_point\x18\x06 \x01(\x04\x42\x15\xd2\xf3\x18\x11\x64\x65scribe.asset_idH\x02\x88\x01\x01\x12:\n\rstandard_cost\x18\x07 \x01(\x04\x42\x1e\xda\xf3\x18\x1a\x64\x65scribe.asset_id.currencyH\x03\x88\x01\x01\x12\x14\n\x07phantom\x18\x08 \x01(\x08H\x04\x88\x01\x01\x12\x18\n\x0bpart_number\x18\t \x01(\tH\x05\x88\x01\x01\x12\x34\n\x0c\x65xact_prices\x18\n \x01(\x0b\x32\x1e.counterfoil.v1.SupplierPrices:\x04\xc8\xf3\x18\x03\x42\x0c\n\n_lead_daysB\x0f\n\r_safety_stockB\x10\n\x0e_reorder_pointB\x10\n\x0e_standard_costB\n\n\x08_phantomB\x0e\n\x0c_part_number\"I\n\x0eSupplierPrices\x12-\n\x06prices\x18\x01 \x03(\x0b\x32\x1d.counterfoil.v1.SupplierPrice:\x08\xc8\xf3\x18\x03\xd0\xf3\x18\x01\"w\n\x10PlacePricedOrder\x12\x31\n\x05order\x18\x01 \x01(\x0b\x32\".counterfoil.v1.PlacePurchaseOrder\x12*\n\x06prices\x18\x02 \x03(\x0b\x32\x1a.counterfoil.v1.ExactPrice:\x04\xc8\xf3\x18\x03\"\\\n\x0ePurchasePriced\x12\x19\n\x0bpurchase_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\n\x12)\n\x05price\x18\x02 \x01(\x0b\x32\x1a.counterfoil.v1.ExactPrice:\x04\xc8\xf3\x18\x03\"j\n\x10ReleaseIssuedLot\x12\x1b\n\rwork_order_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\t\x12\x16\n\x08\x61sset_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x0b\n\x03lot\x18\x03 \x01(\t\x12\x0e\n\x06reason\x18\x04 \x01(\t:\x04\xc8\xf3\x18\x03\"Q\n\x07Salvage\x12\x30\n\x0b\x64isassemble\x18\x01 \x01(\x0b\x32\x1b.counterfoil.v1.Disassemble\x12\x0e\n\x06reason\x18\x02 \x01(\t:\x04\xc8\xf3\x18\x03\"F\n\x0c\x42lockedStock\x12\x30\n\x08\x62\x61lances\x18\x01 \x03(\x0b\x32\x1e.counterfoil.v1.BlockedBalance:\x04\xc8\xf3\x18\x03\"h\n\x0e\x42lockedBalance\x12\x18\n\naccount_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\x16\n\x08\x61sset_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x1e\n\x08quantity\x18\x03 \x01(\x04\x42\x0c\xd2\xf3\x18\x08\x61sset_id:\x04\xc8\xf3\x18\x03\"\xb7\x01\n\x0cRevalueStock\x12\x16\n\x08plant_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x07\x12\x15\n\x07item_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x02\x12+\n\x05price\x18\x03 \x01(\x0b\x32\x1a.counterfoil.v1.ExactPriceH\x00\x12+\n\x0b\x61\x64\x64\x65\x64_value\x18\x04 \x01(\x03\x42\x14\xd2\xf3\x18\x10item_id.currencyH\x00\x12\x0e\n\x06reason\x18\x05 \x01(\t:\x04\xc8\xf3\x18\x03\x42\x08\n\x06\x63hange\"G\n\x0e\x43\x61ncelMovement\x12\x1f\n\x11movement_sequence\x18\x01 \x01(\x04\x42\x04\xc8\xf3\x18\x03\x12\x0e\n\x06reason\x18\x02 \x01(\t:\x04\xc8\xf3\x18\x05\"D\n\x10PurchaseRestored\x12*\n\x08purchase\x18\x01 \x01(\x0b\x32\x18.counterfoil.v1.Purchase:\x04\xc8\xf3\x18\x05\"\x97\x01\n\x0c\x43orrectPrice\x12 \n\x10receipt_sequence\x18\x01 \x01(\x04\x42\x04\xc8\xf3\x18\x03H\x00\x12\x1b\n\x0bpurchase_id\x18\x02 \x01(\x04\x42\x04\xe0\xf3\x18\nH\x00\x12)\n\x05price\x18\x03 \x01(\x0b\x32\x1a.counterfoil.v1.ExactPrice\x12\x0e\n\x06reason\x18\x04 \x01(\t:\x04\xc8\xf3\x18\x05\x42\x07\n\x05goods\"\x96\x01\n\x0ePriceCorrected\x12\x16\n\x08plant_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x07\x12\x15\n\x07item_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x1d\n\x08quantity\x18\x03 \x01(\x04\x42\x0b\xd2\xf3\x18\x07item_id\x12\x30\n\ncorrection\x18\x04 \x01(\x0b\x32\x1c.counterfoil.v1.CorrectPrice:\x04\xc8\xf3\x18\x05\"j\n\x0e\x43\x61rryOverValue\x12\x16\n\x08plant_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x07\x12\x15\n\x07item_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x02\x12#\n\x05value\x18\x03 \x01(\x03\x42\x14\xd2\xf3\x18\x10item_id.currency:\x04\xc8\xf3\x18\x03\"A\n\x0bStockValued\x12,\n\x07\x63hanges\x18\x01 \x03(\x0b\x32\x1b.counterfoil.v1.ValueChange:\x04\xc8\xf3\x18\x03\"\x9f\x02\n\x0bValueChange\x12\x16\n\x08plant_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x07\x12\x15\n\x07item_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x13\n\x0bin_progress\x18\x03 \x01(\x08\x12)\n\x05\x63\x61use\x18\x04 \x01(\x0e\x32\x1a.counterfoil.v1.StockCause\x12\x1b\n\rwork_order_id\x18\x05 \x01(\x04\x42\x04\xe0\xf3\x18\t\x12\x1d\n\x08quantity\x18\x06 \x01(\x03\x42\x0b\xd2\xf3\x18\x07item_id\x12#\n\x05value\x18\x07 \x01(\x03\x42\x14\xd2\xf3\x18\x10item_id.currency\x12:\n\x0eoffset_account\x18\x08 \x01(\x0e\x32\x1c.counterfoil.v1.ValueAccountB\x04\xf0\xf3\x18\x04:\x04\xc8\xf3\x18\x03\x42 \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -35,6 +35,8 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_RECEIPTTERMS'].fields_by_name['expires_day']._serialized_options = b'\310\363\030\010'
   _globals['_RECEIPTTERMS'].fields_by_name['delivery_sequence']._options = None
   _globals['_RECEIPTTERMS'].fields_by_name['delivery_sequence']._serialized_options = b'\310\363\030\003'
+  _globals['_RECEIPTTERMS'].fields_by_name['reopen_demand']._options = None
+  _globals['_RECEIPTTERMS'].fields_by_name['reopen_demand']._serialized_options = b'\360\363\030\005'
   _globals['_RECEIPTTERMS']._options = None
   _globals['_RECEIPTTERMS']._serialized_options = b'\310\363\030\003'
   _globals['_UPDATEITEM'].fields_by_name['lead_days']._options = None
@@ -81,6 +83,26 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_REVALUESTOCK'].fields_by_name['added_value']._serialized_options = b'\322\363\030\020item_id.currency'
   _globals['_REVALUESTOCK']._options = None
   _globals['_REVALUESTOCK']._serialized_options = b'\310\363\030\003'
+  _globals['_CANCELMOVEMENT'].fields_by_name['movement_sequence']._options = None
+  _globals['_CANCELMOVEMENT'].fields_by_name['movement_sequence']._serialized_options = b'\310\363\030\003'
+  _globals['_CANCELMOVEMENT']._options = None
+  _globals['_CANCELMOVEMENT']._serialized_options = b'\310\363\030\005'
+  _globals['_PURCHASERESTORED']._options = None
+  _globals['_PURCHASERESTORED']._serialized_options = b'\310\363\030\005'
+  _globals['_CORRECTPRICE'].fields_by_name['receipt_sequence']._options = None
+  _globals['_CORRECTPRICE'].fields_by_name['receipt_sequence']._serialized_options = b'\310\363\030\003'
+  _globals['_CORRECTPRICE'].fields_by_name['purchase_id']._options = None
+  _globals['_CORRECTPRICE'].fields_by_name['purchase_id']._serialized_options = b'\340\363\030\n'
+  _globals['_CORRECTPRICE']._options = None
+  _globals['_CORRECTPRICE']._serialized_options = b'\310\363\030\005'
+  _globals['_PRICECORRECTED'].fields_by_name['plant_id']._options = None
+  _globals['_PRICECORRECTED'].fields_by_name['plant_id']._serialized_options = b'\340\363\030\007'
+  _globals['_PRICECORRECTED'].fields_by_name['item_id']._options = None
+  _globals['_PRICECORRECTED'].fields_by_name['item_id']._serialized_options = b'\340\363\030\002'
+  _globals['_PRICECORRECTED'].fields_by_name['quantity']._options = None
+  _globals['_PRICECORRECTED'].fields_by_name['quantity']._serialized_options = b'\322\363\030\007item_id'
+  _globals['_PRICECORRECTED']._options = None
+  _globals['_PRICECORRECTED']._serialized_options = b'\310\363\030\005'
   _globals['_CARRYOVERVALUE'].fields_by_name['plant_id']._options = None
   _globals['_CARRYOVERVALUE'].fields_by_name['plant_id']._serialized_options = b'\340\363\030\007'
   _globals['_CARRYOVERVALUE'].fields_by_name['item_id']._options = None
@@ -108,29 +130,37 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_RECEIVEGOODS']._serialized_start=270
   _globals['_RECEIVEGOODS']._serialized_end=446
   _globals['_RECEIPTTERMS']._serialized_start=449
-  _globals['_RECEIPTTERMS']._serialized_end=615
-  _globals['_UPDATEITEM']._serialized_start=618
-  _globals['_UPDATEITEM']._serialized_end=1155
-  _globals['_SUPPLIERPRICES']._serialized_start=1157
-  _globals['_SUPPLIERPRICES']._serialized_end=1230
-  _globals['_PLACEPRICEDORDER']._serialized_start=1232
-  _globals['_PLACEPRICEDORDER']._serialized_end=1351
-  _globals['_PURCHASEPRICED']._serialized_start=1353
-  _globals['_PURCHASEPRICED']._serialized_end=1445
-  _globals['_RELEASEISSUEDLOT']._serialized_start=1447
-  _globals['_RELEASEISSUEDLOT']._serialized_end=1553
-  _globals['_SALVAGE']._serialized_start=1555
-  _globals['_SALVAGE']._serialized_end=1636
-  _globals['_BLOCKEDSTOCK']._serialized_start=1638
-  _globals['_BLOCKEDSTOCK']._serialized_end=1708
-  _globals['_BLOCKEDBALANCE']._serialized_start=1710
-  _globals['_BLOCKEDBALANCE']._serialized_end=1814
-  _globals['_REVALUESTOCK']._serialized_start=1817
-  _globals['_REVALUESTOCK']._serialized_end=2000
-  _globals['_CARRYOVERVALUE']._serialized_start=2002
-  _globals['_CARRYOVERVALUE']._serialized_end=2108
-  _globals['_STOCKVALUED']._serialized_start=2110
-  _globals['_STOCKVALUED']._serialized_end=2175
-  _globals['_VALUECHANGE']._serialized_start=2178
-  _globals['_VALUECHANGE']._serialized_end=2465
+  _globals['_RECEIPTTERMS']._serialized_end=667
+  _globals['_UPDATEITEM']._serialized_start=670
+  _globals['_UPDATEITEM']._serialized_end=1207
+  _globals['_SUPPLIERPRICES']._serialized_start=1209
+  _globals['_SUPPLIERPRICES']._serialized_end=1282
+  _globals['_PLACEPRICEDORDER']._serialized_start=1284
+  _globals['_PLACEPRICEDORDER']._serialized_end=1403
+  _globals['_PURCHASEPRICED']._serialized_start=1405
+  _globals['_PURCHASEPRICED']._serialized_end=1497
+  _globals['_RELEASEISSUEDLOT']._serialized_start=1499
+  _globals['_RELEASEISSUEDLOT']._serialized_end=1605
+  _globals['_SALVAGE']._serialized_start=1607
+  _globals['_SALVAGE']._serialized_end=1688
+  _globals['_BLOCKEDSTOCK']._serialized_start=1690
+  _globals['_BLOCKEDSTOCK']._serialized_end=1760
+  _globals['_BLOCKEDBALANCE']._serialized_start=1762
+  _globals['_BLOCKEDBALANCE']._serialized_end=1866
+  _globals['_REVALUESTOCK']._serialized_start=1869
+  _globals['_REVALUESTOCK']._serialized_end=2052
+  _globals['_CANCELMOVEMENT']._serialized_start=2054
+  _globals['_CANCELMOVEMENT']._serialized_end=2125
+  _globals['_PURCHASERESTORED']._serialized_start=2127
+  _globals['_PURCHASERESTORED']._serialized_end=2195
+  _globals['_CORRECTPRICE']._serialized_start=2198
+  _globals['_CORRECTPRICE']._serialized_end=2349
+  _globals['_PRICECORRECTED']._serialized_start=2352
+  _globals['_PRICECORRECTED']._serialized_end=2502
+  _globals['_CARRYOVERVALUE']._serialized_start=2504
+  _globals['_CARRYOVERVALUE']._serialized_end=2610
+  _globals['_STOCKVALUED']._serialized_start=2612
+  _globals['_STOCKVALUED']._serialized_end=2677
+  _globals['_VALUECHANGE']._serialized_start=2680
+  _globals['_VALUECHANGE']._serialized_end=2967
 # @@protoc_insertion_point(module_scope)

@@ -23,16 +23,18 @@ class ReceiveGoods(_message.Message):
     def __init__(self, stock: _Optional[_Union[_production_pb2.ReceiveStock, _Mapping]] = ..., purchase: _Optional[_Union[_planning_pb2.ReceivePurchase, _Mapping]] = ..., terms: _Optional[_Union[ReceiptTerms, _Mapping]] = ...) -> None: ...
 
 class ReceiptTerms(_message.Message):
-    __slots__ = ("expires_day", "price", "allow_excess", "delivery_sequence")
+    __slots__ = ("expires_day", "price", "allow_excess", "delivery_sequence", "reopen_demand")
     EXPIRES_DAY_FIELD_NUMBER: _ClassVar[int]
     PRICE_FIELD_NUMBER: _ClassVar[int]
     ALLOW_EXCESS_FIELD_NUMBER: _ClassVar[int]
     DELIVERY_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    REOPEN_DEMAND_FIELD_NUMBER: _ClassVar[int]
     expires_day: int
     price: _types_pb2.ExactPrice
     allow_excess: bool
     delivery_sequence: int
-    def __init__(self, expires_day: _Optional[int] = ..., price: _Optional[_Union[_types_pb2.ExactPrice, _Mapping]] = ..., allow_excess: bool = ..., delivery_sequence: _Optional[int] = ...) -> None: ...
+    reopen_demand: bool
+    def __init__(self, expires_day: _Optional[int] = ..., price: _Optional[_Union[_types_pb2.ExactPrice, _Mapping]] = ..., allow_excess: bool = ..., delivery_sequence: _Optional[int] = ..., reopen_demand: bool = ...) -> None: ...
 
 class UpdateItem(_message.Message):
     __slots__ = ("describe", "source", "lead_days", "lot_rule", "safety_stock", "reorder_point", "standard_cost", "phantom", "part_number", "exact_prices")
@@ -129,6 +131,44 @@ class RevalueStock(_message.Message):
     added_value: int
     reason: str
     def __init__(self, plant_id: _Optional[int] = ..., item_id: _Optional[int] = ..., price: _Optional[_Union[_types_pb2.ExactPrice, _Mapping]] = ..., added_value: _Optional[int] = ..., reason: _Optional[str] = ...) -> None: ...
+
+class CancelMovement(_message.Message):
+    __slots__ = ("movement_sequence", "reason")
+    MOVEMENT_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    REASON_FIELD_NUMBER: _ClassVar[int]
+    movement_sequence: int
+    reason: str
+    def __init__(self, movement_sequence: _Optional[int] = ..., reason: _Optional[str] = ...) -> None: ...
+
+class PurchaseRestored(_message.Message):
+    __slots__ = ("purchase",)
+    PURCHASE_FIELD_NUMBER: _ClassVar[int]
+    purchase: _planning_pb2.Purchase
+    def __init__(self, purchase: _Optional[_Union[_planning_pb2.Purchase, _Mapping]] = ...) -> None: ...
+
+class CorrectPrice(_message.Message):
+    __slots__ = ("receipt_sequence", "purchase_id", "price", "reason")
+    RECEIPT_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    PURCHASE_ID_FIELD_NUMBER: _ClassVar[int]
+    PRICE_FIELD_NUMBER: _ClassVar[int]
+    REASON_FIELD_NUMBER: _ClassVar[int]
+    receipt_sequence: int
+    purchase_id: int
+    price: _types_pb2.ExactPrice
+    reason: str
+    def __init__(self, receipt_sequence: _Optional[int] = ..., purchase_id: _Optional[int] = ..., price: _Optional[_Union[_types_pb2.ExactPrice, _Mapping]] = ..., reason: _Optional[str] = ...) -> None: ...
+
+class PriceCorrected(_message.Message):
+    __slots__ = ("plant_id", "item_id", "quantity", "correction")
+    PLANT_ID_FIELD_NUMBER: _ClassVar[int]
+    ITEM_ID_FIELD_NUMBER: _ClassVar[int]
+    QUANTITY_FIELD_NUMBER: _ClassVar[int]
+    CORRECTION_FIELD_NUMBER: _ClassVar[int]
+    plant_id: int
+    item_id: int
+    quantity: int
+    correction: CorrectPrice
+    def __init__(self, plant_id: _Optional[int] = ..., item_id: _Optional[int] = ..., quantity: _Optional[int] = ..., correction: _Optional[_Union[CorrectPrice, _Mapping]] = ...) -> None: ...
 
 class CarryOverValue(_message.Message):
     __slots__ = ("plant_id", "item_id", "value")

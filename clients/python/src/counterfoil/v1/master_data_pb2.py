@@ -16,7 +16,7 @@ from counterfoil.v1 import options_pb2 as counterfoil_dot_v1_dot_options__pb2
 from counterfoil.v1 import types_pb2 as counterfoil_dot_v1_dot_types__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n counterfoil/v1/master_data.proto\x12\x0e\x63ounterfoil.v1\x1a\x1c\x63ounterfoil/v1/options.proto\x1a\x1a\x63ounterfoil/v1/types.proto\"\xb9\x02\n\x0c\x44\x65scribeItem\x12\x16\n\x08\x61sset_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x11\n\x04name\x18\x02 \x01(\tH\x00\x88\x01\x01\x12\x18\n\x0b\x64\x65scription\x18\x03 \x01(\tH\x01\x88\x01\x01\x12$\n\x05units\x18\x04 \x01(\x0b\x32\x15.counterfoil.v1.Units\x12\x30\n\x0bsubstitutes\x18\x05 \x01(\x0b\x32\x1b.counterfoil.v1.Substitutes\x12,\n\tsuppliers\x18\x06 \x01(\x0b\x32\x19.counterfoil.v1.Suppliers\x12\x31\n\tfine_cost\x18\x07 \x01(\x04\x42\x19\xda\xf3\x18\x11\x61sset_id.currency\x88\xf4\x18\x01H\x02\x88\x01\x01:\x04\xc8\xf3\x18\x02\x42\x07\n\x05_nameB\x0e\n\x0c_descriptionB\x0c\n\n_fine_cost\"\x90\x02\n\x0bItemDetails\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\x13\n\x0b\x64\x65scription\x18\x02 \x01(\t\x12$\n\x05units\x18\x03 \x01(\x0b\x32\x15.counterfoil.v1.Units\x12/\n\x0bsubstitutes\x18\x04 \x03(\x0b\x32\x1a.counterfoil.v1.Substitute\x12+\n\tsuppliers\x18\x05 \x03(\x0b\x32\x18.counterfoil.v1.Supplier\x12\x19\n\x0bpart_number\x18\x06 \x01(\tB\x04\xf0\xf3\x18\x03\x12\x39\n\x0c\x65xact_prices\x18\x07 \x03(\x0b\x32\x1d.counterfoil.v1.SupplierPriceB\x04\xf0\xf3\x18\x03:\x04\xc8\xf3\x18\x02\"Z\n\x05Units\x12\x12\n\nstock_unit\x18\x01 \x01(\t\x12\x33\n\x0b\x63onversions\x18\x02 \x03(\x0b\x32\x1e.counterfoil.v1.UnitConversion:\x08\xc8\xf3\x18\x02\xd0\xf3\x18\x01\"D\n\x0eUnitConversion\x12\x0c\n\x04unit\x18\x01 \x01(\t\x12\x1e\n\x08quantity\x18\x02 \x01(\x04\x42\x0c\xd2\xf3\x18\x08\x61sset_id:\x04\xc8\xf3\x18\x02\"H\n\x0bSubstitutes\x12/\n\x0bsubstitutes\x18\x01 \x03(\x0b\x32\x1a.counterfoil.v1.Substitute:\x08\xc8\xf3\x18\x02\xd0\xf3\x18\x01\"c\n\nSubstitute\x12\x15\n\x07item_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x1d\n\x08quantity\x18\x02 \x01(\x04\x42\x0b\xd2\xf3\x18\x07item_id\x12\x19\n\x03per\x18\x03 \x01(\x04\x42\x0c\xd2\xf3\x18\x08\x61sset_id:\x04\xc8\xf3\x18\x02\"B\n\tSuppliers\x12+\n\tsuppliers\x18\x01 \x03(\x0b\x32\x18.counterfoil.v1.Supplier:\x08\xc8\xf3\x18\x02\xd0\xf3\x18\x01\"\xcf\x01\n\x08Supplier\x12\x18\n\naccount_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\x0c\n\x04\x63ode\x18\x02 \x01(\t\x12\x1c\n\tlead_days\x18\x03 \x01(\rB\x04\xc8\xf3\x18\x11H\x00\x88\x01\x01\x12\x1d\n\x07minimum\x18\x04 \x01(\x04\x42\x0c\xd2\xf3\x18\x08\x61sset_id\x12\x1e\n\x08multiple\x18\x05 \x01(\x04\x42\x0c\xd2\xf3\x18\x08\x61sset_id\x12*\n\x06prices\x18\x06 \x03(\x0b\x32\x1a.counterfoil.v1.PriceBreak:\x04\xc8\xf3\x18\x02\x42\x0c\n\n_lead_days\"]\n\nPriceBreak\x12\x1e\n\x08quantity\x18\x01 \x01(\x04\x42\x0c\xd2\xf3\x18\x08\x61sset_id\x12)\n\nunit_price\x18\x02 \x01(\x04\x42\x15\xda\xf3\x18\x11\x61sset_id.currency:\x04\xc8\xf3\x18\x02\"\x83\x01\n\rSupplierPrice\x12!\n\x13supplier_account_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\x1e\n\x08quantity\x18\x02 \x01(\x04\x42\x0c\xd2\xf3\x18\x08\x61sset_id\x12)\n\x05price\x18\x03 \x01(\x0b\x32\x1a.counterfoil.v1.ExactPrice:\x04\xc8\xf3\x18\x03\"\x97\x01\n\x0eSetStockPolicy\x12\x16\n\x08plant_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x07\x12\x15\n\x07item_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x19\n\x0blocation_id\x18\x03 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\x31\n\x06policy\x18\x04 \x01(\x0b\x32\x1b.counterfoil.v1.StockPolicyB\x04\xe0\xf4\x18\x01:\x08\xc8\xf3\x18\x02\xd0\xf3\x18\x01\"\xb1\x01\n\x0bStockPolicy\x12!\n\x0csafety_stock\x18\x01 \x01(\x04\x42\x0b\xd2\xf3\x18\x07item_id\x12\"\n\rreorder_point\x18\x02 \x01(\x04\x42\x0b\xd2\xf3\x18\x07item_id\x12\x1c\n\x07maximum\x18\x03 \x01(\x04\x42\x0b\xd2\xf3\x18\x07item_id\x12\x1e\n\x10\x66rom_location_id\x18\x04 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\x17\n\tlead_days\x18\x05 \x01(\rB\x04\xc8\xf3\x18\x11:\x04\xc8\xf3\x18\x02\"x\n\rSetWorkCentre\x12\x16\n\x08plant_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x07\x12\x13\n\x0bwork_centre\x18\x02 \x01(\t\x12\x30\n\x08\x63\x61pacity\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.CapacityB\x04\xe0\xf4\x18\x01:\x08\xc8\xf3\x18\x02\xd0\xf3\x18\x01\"^\n\x08\x43\x61pacity\x12!\n\x0fseconds_per_day\x18\x01 \x01(\rB\x08\xc8\xf3\x18\x0f\xe0\xf4\x18\x01\x12)\n\x04\x64\x61ys\x18\x02 \x03(\x0b\x32\x1b.counterfoil.v1.DayCapacity:\x04\xc8\xf3\x18\x02\"L\n\x0b\x44\x61yCapacity\x12\x14\n\x06on_day\x18\x01 \x01(\x05\x42\x04\xc8\xf3\x18\x08\x12!\n\x0fworking_seconds\x18\x02 \x01(\rB\x08\xc8\xf3\x18\x0f\xe0\xf4\x18\x01:\x04\xc8\xf3\x18\x02\"L\n\nWorkCentre\x12\x0c\n\x04name\x18\x01 \x01(\t\x12*\n\x08\x63\x61pacity\x18\x02 \x01(\x0b\x32\x18.counterfoil.v1.Capacity:\x04\xc8\xf3\x18\x02\x42 \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n counterfoil/v1/master_data.proto\x12\x0e\x63ounterfoil.v1\x1a\x1c\x63ounterfoil/v1/options.proto\x1a\x1a\x63ounterfoil/v1/types.proto\"\xb9\x02\n\x0c\x44\x65scribeItem\x12\x16\n\x08\x61sset_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x11\n\x04name\x18\x02 \x01(\tH\x00\x88\x01\x01\x12\x18\n\x0b\x64\x65scription\x18\x03 \x01(\tH\x01\x88\x01\x01\x12$\n\x05units\x18\x04 \x01(\x0b\x32\x15.counterfoil.v1.Units\x12\x30\n\x0bsubstitutes\x18\x05 \x01(\x0b\x32\x1b.counterfoil.v1.Substitutes\x12,\n\tsuppliers\x18\x06 \x01(\x0b\x32\x19.counterfoil.v1.Suppliers\x12\x31\n\tfine_cost\x18\x07 \x01(\x04\x42\x19\xda\xf3\x18\x11\x61sset_id.currency\x88\xf4\x18\x01H\x02\x88\x01\x01:\x04\xc8\xf3\x18\x02\x42\x07\n\x05_nameB\x0e\n\x0c_descriptionB\x0c\n\n_fine_cost\"\x90\x02\n\x0bItemDetails\x12\x0c\n\x04name\x18\x01 \x01(\t\x12\x13\n\x0b\x64\x65scription\x18\x02 \x01(\t\x12$\n\x05units\x18\x03 \x01(\x0b\x32\x15.counterfoil.v1.Units\x12/\n\x0bsubstitutes\x18\x04 \x03(\x0b\x32\x1a.counterfoil.v1.Substitute\x12+\n\tsuppliers\x18\x05 \x03(\x0b\x32\x18.counterfoil.v1.Supplier\x12\x19\n\x0bpart_number\x18\x06 \x01(\tB\x04\xf0\xf3\x18\x03\x12\x39\n\x0c\x65xact_prices\x18\x07 \x03(\x0b\x32\x1d.counterfoil.v1.SupplierPriceB\x04\xf0\xf3\x18\x03:\x04\xc8\xf3\x18\x02\"Z\n\x05Units\x12\x12\n\nstock_unit\x18\x01 \x01(\t\x12\x33\n\x0b\x63onversions\x18\x02 \x03(\x0b\x32\x1e.counterfoil.v1.UnitConversion:\x08\xc8\xf3\x18\x02\xd0\xf3\x18\x01\"D\n\x0eUnitConversion\x12\x0c\n\x04unit\x18\x01 \x01(\t\x12\x1e\n\x08quantity\x18\x02 \x01(\x04\x42\x0c\xd2\xf3\x18\x08\x61sset_id:\x04\xc8\xf3\x18\x02\"H\n\x0bSubstitutes\x12/\n\x0bsubstitutes\x18\x01 \x03(\x0b\x32\x1a.counterfoil.v1.Substitute:\x08\xc8\xf3\x18\x02\xd0\xf3\x18\x01\"c\n\nSubstitute\x12\x15\n\x07item_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x1d\n\x08quantity\x18\x02 \x01(\x04\x42\x0b\xd2\xf3\x18\x07item_id\x12\x19\n\x03per\x18\x03 \x01(\x04\x42\x0c\xd2\xf3\x18\x08\x61sset_id:\x04\xc8\xf3\x18\x02\"B\n\tSuppliers\x12+\n\tsuppliers\x18\x01 \x03(\x0b\x32\x18.counterfoil.v1.Supplier:\x08\xc8\xf3\x18\x02\xd0\xf3\x18\x01\"\xcf\x01\n\x08Supplier\x12\x18\n\naccount_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\x0c\n\x04\x63ode\x18\x02 \x01(\t\x12\x1c\n\tlead_days\x18\x03 \x01(\rB\x04\xc8\xf3\x18\x11H\x00\x88\x01\x01\x12\x1d\n\x07minimum\x18\x04 \x01(\x04\x42\x0c\xd2\xf3\x18\x08\x61sset_id\x12\x1e\n\x08multiple\x18\x05 \x01(\x04\x42\x0c\xd2\xf3\x18\x08\x61sset_id\x12*\n\x06prices\x18\x06 \x03(\x0b\x32\x1a.counterfoil.v1.PriceBreak:\x04\xc8\xf3\x18\x02\x42\x0c\n\n_lead_days\"]\n\nPriceBreak\x12\x1e\n\x08quantity\x18\x01 \x01(\x04\x42\x0c\xd2\xf3\x18\x08\x61sset_id\x12)\n\nunit_price\x18\x02 \x01(\x04\x42\x15\xda\xf3\x18\x11\x61sset_id.currency:\x04\xc8\xf3\x18\x02\"\x83\x01\n\rSupplierPrice\x12!\n\x13supplier_account_id\x18\x01 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\x1e\n\x08quantity\x18\x02 \x01(\x04\x42\x0c\xd2\xf3\x18\x08\x61sset_id\x12)\n\x05price\x18\x03 \x01(\x0b\x32\x1a.counterfoil.v1.ExactPrice:\x04\xc8\xf3\x18\x03\"\xc9\x01\n\x0eSetStockPolicy\x12\x16\n\x08plant_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x07\x12\x15\n\x07item_id\x18\x02 \x01(\rB\x04\xe0\xf3\x18\x02\x12\x19\n\x0blocation_id\x18\x03 \x01(\x04\x42\x04\xe0\xf3\x18\x01\x12\x31\n\x06policy\x18\x04 \x01(\x0b\x32\x1b.counterfoil.v1.StockPolicyB\x04\xe0\xf4\x18\x01\x12\x34\n\x05\x63lear\x18\x05 \x01(\x0b\x32\x1f.counterfoil.v1.ClearedSettingsB\x04\xf0\xf3\x18\x05:\x04\xc8\xf3\x18\x02\"\xc5\x01\n\x0bStockPolicy\x12%\n\x0csafety_stock\x18\x01 \x01(\x04\x42\x0f\xd2\xf3\x18\x07item_id\x90\xf4\x18\x01\x12&\n\rreorder_point\x18\x02 \x01(\x04\x42\x0f\xd2\xf3\x18\x07item_id\x90\xf4\x18\x01\x12 \n\x07maximum\x18\x03 \x01(\x04\x42\x0f\xd2\xf3\x18\x07item_id\x90\xf4\x18\x01\x12\"\n\x10\x66rom_location_id\x18\x04 \x01(\x04\x42\x08\xe0\xf3\x18\x01\x90\xf4\x18\x01\x12\x1b\n\tlead_days\x18\x05 \x01(\rB\x08\xc8\xf3\x18\x11\x90\xf4\x18\x01:\x04\xc8\xf3\x18\x02\"\xaa\x01\n\rSetWorkCentre\x12\x16\n\x08plant_id\x18\x01 \x01(\rB\x04\xe0\xf3\x18\x07\x12\x13\n\x0bwork_centre\x18\x02 \x01(\t\x12\x30\n\x08\x63\x61pacity\x18\x03 \x01(\x0b\x32\x18.counterfoil.v1.CapacityB\x04\xe0\xf4\x18\x01\x12\x34\n\x05\x63lear\x18\x04 \x01(\x0b\x32\x1f.counterfoil.v1.ClearedSettingsB\x04\xf0\xf3\x18\x05:\x04\xc8\xf3\x18\x02\"h\n\x08\x43\x61pacity\x12%\n\x0fseconds_per_day\x18\x01 \x01(\rB\x0c\xc8\xf3\x18\x0f\x90\xf4\x18\x01\xe0\xf4\x18\x01\x12/\n\x04\x64\x61ys\x18\x02 \x03(\x0b\x32\x1b.counterfoil.v1.DayCapacityB\x04\x90\xf4\x18\x01:\x04\xc8\xf3\x18\x02\"L\n\x0b\x44\x61yCapacity\x12\x14\n\x06on_day\x18\x01 \x01(\x05\x42\x04\xc8\xf3\x18\x08\x12!\n\x0fworking_seconds\x18\x02 \x01(\rB\x08\xc8\xf3\x18\x0f\xe0\xf4\x18\x01:\x04\xc8\xf3\x18\x02\"L\n\nWorkCentre\x12\x0c\n\x04name\x18\x01 \x01(\t\x12*\n\x08\x63\x61pacity\x18\x02 \x01(\x0b\x32\x18.counterfoil.v1.Capacity:\x04\xc8\xf3\x18\x02\x42 \n\x0e\x63ounterfoil.v1Z\x0e\x63ounterfoil/v1b\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -84,28 +84,34 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_SETSTOCKPOLICY'].fields_by_name['location_id']._serialized_options = b'\340\363\030\001'
   _globals['_SETSTOCKPOLICY'].fields_by_name['policy']._options = None
   _globals['_SETSTOCKPOLICY'].fields_by_name['policy']._serialized_options = b'\340\364\030\001'
+  _globals['_SETSTOCKPOLICY'].fields_by_name['clear']._options = None
+  _globals['_SETSTOCKPOLICY'].fields_by_name['clear']._serialized_options = b'\360\363\030\005'
   _globals['_SETSTOCKPOLICY']._options = None
-  _globals['_SETSTOCKPOLICY']._serialized_options = b'\310\363\030\002\320\363\030\001'
+  _globals['_SETSTOCKPOLICY']._serialized_options = b'\310\363\030\002'
   _globals['_STOCKPOLICY'].fields_by_name['safety_stock']._options = None
-  _globals['_STOCKPOLICY'].fields_by_name['safety_stock']._serialized_options = b'\322\363\030\007item_id'
+  _globals['_STOCKPOLICY'].fields_by_name['safety_stock']._serialized_options = b'\322\363\030\007item_id\220\364\030\001'
   _globals['_STOCKPOLICY'].fields_by_name['reorder_point']._options = None
-  _globals['_STOCKPOLICY'].fields_by_name['reorder_point']._serialized_options = b'\322\363\030\007item_id'
+  _globals['_STOCKPOLICY'].fields_by_name['reorder_point']._serialized_options = b'\322\363\030\007item_id\220\364\030\001'
   _globals['_STOCKPOLICY'].fields_by_name['maximum']._options = None
-  _globals['_STOCKPOLICY'].fields_by_name['maximum']._serialized_options = b'\322\363\030\007item_id'
+  _globals['_STOCKPOLICY'].fields_by_name['maximum']._serialized_options = b'\322\363\030\007item_id\220\364\030\001'
   _globals['_STOCKPOLICY'].fields_by_name['from_location_id']._options = None
-  _globals['_STOCKPOLICY'].fields_by_name['from_location_id']._serialized_options = b'\340\363\030\001'
+  _globals['_STOCKPOLICY'].fields_by_name['from_location_id']._serialized_options = b'\340\363\030\001\220\364\030\001'
   _globals['_STOCKPOLICY'].fields_by_name['lead_days']._options = None
-  _globals['_STOCKPOLICY'].fields_by_name['lead_days']._serialized_options = b'\310\363\030\021'
+  _globals['_STOCKPOLICY'].fields_by_name['lead_days']._serialized_options = b'\310\363\030\021\220\364\030\001'
   _globals['_STOCKPOLICY']._options = None
   _globals['_STOCKPOLICY']._serialized_options = b'\310\363\030\002'
   _globals['_SETWORKCENTRE'].fields_by_name['plant_id']._options = None
   _globals['_SETWORKCENTRE'].fields_by_name['plant_id']._serialized_options = b'\340\363\030\007'
   _globals['_SETWORKCENTRE'].fields_by_name['capacity']._options = None
   _globals['_SETWORKCENTRE'].fields_by_name['capacity']._serialized_options = b'\340\364\030\001'
+  _globals['_SETWORKCENTRE'].fields_by_name['clear']._options = None
+  _globals['_SETWORKCENTRE'].fields_by_name['clear']._serialized_options = b'\360\363\030\005'
   _globals['_SETWORKCENTRE']._options = None
-  _globals['_SETWORKCENTRE']._serialized_options = b'\310\363\030\002\320\363\030\001'
+  _globals['_SETWORKCENTRE']._serialized_options = b'\310\363\030\002'
   _globals['_CAPACITY'].fields_by_name['seconds_per_day']._options = None
-  _globals['_CAPACITY'].fields_by_name['seconds_per_day']._serialized_options = b'\310\363\030\017\340\364\030\001'
+  _globals['_CAPACITY'].fields_by_name['seconds_per_day']._serialized_options = b'\310\363\030\017\220\364\030\001\340\364\030\001'
+  _globals['_CAPACITY'].fields_by_name['days']._options = None
+  _globals['_CAPACITY'].fields_by_name['days']._serialized_options = b'\220\364\030\001'
   _globals['_CAPACITY']._options = None
   _globals['_CAPACITY']._serialized_options = b'\310\363\030\002'
   _globals['_DAYCAPACITY'].fields_by_name['on_day']._options = None
@@ -137,15 +143,15 @@ if _descriptor._USE_C_DESCRIPTORS == False:
   _globals['_SUPPLIERPRICE']._serialized_start=1412
   _globals['_SUPPLIERPRICE']._serialized_end=1543
   _globals['_SETSTOCKPOLICY']._serialized_start=1546
-  _globals['_SETSTOCKPOLICY']._serialized_end=1697
-  _globals['_STOCKPOLICY']._serialized_start=1700
-  _globals['_STOCKPOLICY']._serialized_end=1877
-  _globals['_SETWORKCENTRE']._serialized_start=1879
-  _globals['_SETWORKCENTRE']._serialized_end=1999
-  _globals['_CAPACITY']._serialized_start=2001
-  _globals['_CAPACITY']._serialized_end=2095
-  _globals['_DAYCAPACITY']._serialized_start=2097
-  _globals['_DAYCAPACITY']._serialized_end=2173
-  _globals['_WORKCENTRE']._serialized_start=2175
-  _globals['_WORKCENTRE']._serialized_end=2251
+  _globals['_SETSTOCKPOLICY']._serialized_end=1747
+  _globals['_STOCKPOLICY']._serialized_start=1750
+  _globals['_STOCKPOLICY']._serialized_end=1947
+  _globals['_SETWORKCENTRE']._serialized_start=1950
+  _globals['_SETWORKCENTRE']._serialized_end=2120
+  _globals['_CAPACITY']._serialized_start=2122
+  _globals['_CAPACITY']._serialized_end=2226
+  _globals['_DAYCAPACITY']._serialized_start=2228
+  _globals['_DAYCAPACITY']._serialized_end=2304
+  _globals['_WORKCENTRE']._serialized_start=2306
+  _globals['_WORKCENTRE']._serialized_end=2382
 # @@protoc_insertion_point(module_scope)

@@ -116,16 +116,18 @@ class SupplierPrice(_message.Message):
     def __init__(self, supplier_account_id: _Optional[int] = ..., quantity: _Optional[int] = ..., price: _Optional[_Union[_types_pb2.ExactPrice, _Mapping]] = ...) -> None: ...
 
 class SetStockPolicy(_message.Message):
-    __slots__ = ("plant_id", "item_id", "location_id", "policy")
+    __slots__ = ("plant_id", "item_id", "location_id", "policy", "clear")
     PLANT_ID_FIELD_NUMBER: _ClassVar[int]
     ITEM_ID_FIELD_NUMBER: _ClassVar[int]
     LOCATION_ID_FIELD_NUMBER: _ClassVar[int]
     POLICY_FIELD_NUMBER: _ClassVar[int]
+    CLEAR_FIELD_NUMBER: _ClassVar[int]
     plant_id: int
     item_id: int
     location_id: int
     policy: StockPolicy
-    def __init__(self, plant_id: _Optional[int] = ..., item_id: _Optional[int] = ..., location_id: _Optional[int] = ..., policy: _Optional[_Union[StockPolicy, _Mapping]] = ...) -> None: ...
+    clear: _types_pb2.ClearedSettings
+    def __init__(self, plant_id: _Optional[int] = ..., item_id: _Optional[int] = ..., location_id: _Optional[int] = ..., policy: _Optional[_Union[StockPolicy, _Mapping]] = ..., clear: _Optional[_Union[_types_pb2.ClearedSettings, _Mapping]] = ...) -> None: ...
 
 class StockPolicy(_message.Message):
     __slots__ = ("safety_stock", "reorder_point", "maximum", "from_location_id", "lead_days")
@@ -142,14 +144,16 @@ class StockPolicy(_message.Message):
     def __init__(self, safety_stock: _Optional[int] = ..., reorder_point: _Optional[int] = ..., maximum: _Optional[int] = ..., from_location_id: _Optional[int] = ..., lead_days: _Optional[int] = ...) -> None: ...
 
 class SetWorkCentre(_message.Message):
-    __slots__ = ("plant_id", "work_centre", "capacity")
+    __slots__ = ("plant_id", "work_centre", "capacity", "clear")
     PLANT_ID_FIELD_NUMBER: _ClassVar[int]
     WORK_CENTRE_FIELD_NUMBER: _ClassVar[int]
     CAPACITY_FIELD_NUMBER: _ClassVar[int]
+    CLEAR_FIELD_NUMBER: _ClassVar[int]
     plant_id: int
     work_centre: str
     capacity: Capacity
-    def __init__(self, plant_id: _Optional[int] = ..., work_centre: _Optional[str] = ..., capacity: _Optional[_Union[Capacity, _Mapping]] = ...) -> None: ...
+    clear: _types_pb2.ClearedSettings
+    def __init__(self, plant_id: _Optional[int] = ..., work_centre: _Optional[str] = ..., capacity: _Optional[_Union[Capacity, _Mapping]] = ..., clear: _Optional[_Union[_types_pb2.ClearedSettings, _Mapping]] = ...) -> None: ...
 
 class Capacity(_message.Message):
     __slots__ = ("seconds_per_day", "days")

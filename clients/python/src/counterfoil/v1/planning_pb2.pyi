@@ -131,14 +131,18 @@ class PurchaseReceipt(_message.Message):
     def __init__(self, from_account_id: _Optional[int] = ..., lot: _Optional[str] = ...) -> None: ...
 
 class ReceivePurchase(_message.Message):
-    __slots__ = ("purchase_id", "quantity", "receipt")
+    __slots__ = ("purchase_id", "quantity", "receipt", "earlier_receipt_sequence", "refuse_ambiguous")
     PURCHASE_ID_FIELD_NUMBER: _ClassVar[int]
     QUANTITY_FIELD_NUMBER: _ClassVar[int]
     RECEIPT_FIELD_NUMBER: _ClassVar[int]
+    EARLIER_RECEIPT_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    REFUSE_AMBIGUOUS_FIELD_NUMBER: _ClassVar[int]
     purchase_id: int
     quantity: int
     receipt: PurchaseReceipt
-    def __init__(self, purchase_id: _Optional[int] = ..., quantity: _Optional[int] = ..., receipt: _Optional[_Union[PurchaseReceipt, _Mapping]] = ...) -> None: ...
+    earlier_receipt_sequence: int
+    refuse_ambiguous: bool
+    def __init__(self, purchase_id: _Optional[int] = ..., quantity: _Optional[int] = ..., receipt: _Optional[_Union[PurchaseReceipt, _Mapping]] = ..., earlier_receipt_sequence: _Optional[int] = ..., refuse_ambiguous: bool = ...) -> None: ...
 
 class LinkPurchase(_message.Message):
     __slots__ = ("purchase_id", "client_order_id")
@@ -289,12 +293,14 @@ class PurchasePlanned(_message.Message):
     def __init__(self, purchase: _Optional[_Union[Purchase, _Mapping]] = ...) -> None: ...
 
 class PurchaseReceived(_message.Message):
-    __slots__ = ("purchase", "quantity")
+    __slots__ = ("purchase", "quantity", "receipt_sequences")
     PURCHASE_FIELD_NUMBER: _ClassVar[int]
     QUANTITY_FIELD_NUMBER: _ClassVar[int]
+    RECEIPT_SEQUENCES_FIELD_NUMBER: _ClassVar[int]
     purchase: Purchase
     quantity: int
-    def __init__(self, purchase: _Optional[_Union[Purchase, _Mapping]] = ..., quantity: _Optional[int] = ...) -> None: ...
+    receipt_sequences: _containers.RepeatedScalarFieldContainer[int]
+    def __init__(self, purchase: _Optional[_Union[Purchase, _Mapping]] = ..., quantity: _Optional[int] = ..., receipt_sequences: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class PurchaseLinked(_message.Message):
     __slots__ = ("purchase",)

@@ -1,4 +1,5 @@
 from counterfoil.v1 import options_pb2 as _options_pb2
+from counterfoil.v1 import types_pb2 as _types_pb2
 from google.protobuf.internal import containers as _containers
 from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 from google.protobuf import descriptor as _descriptor
@@ -24,6 +25,7 @@ class StockMoveKind(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     STOCK_MOVE_KIND_MOVE: _ClassVar[StockMoveKind]
     STOCK_MOVE_KIND_RETURN: _ClassVar[StockMoveKind]
     STOCK_MOVE_KIND_DISASSEMBLY: _ClassVar[StockMoveKind]
+    STOCK_MOVE_KIND_CANCELLATION: _ClassVar[StockMoveKind]
 
 class OverIssue(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     __slots__ = ()
@@ -49,6 +51,20 @@ class WorkOrderChange(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     WORK_ORDER_CHANGE_RESUME: _ClassVar[WorkOrderChange]
     WORK_ORDER_CHANGE_CLOSE: _ClassVar[WorkOrderChange]
     WORK_ORDER_CHANGE_CANCEL: _ClassVar[WorkOrderChange]
+
+class UnusedMaterials(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    UNUSED_MATERIALS_UNSPECIFIED: _ClassVar[UnusedMaterials]
+    UNUSED_MATERIALS_REFUSE: _ClassVar[UnusedMaterials]
+    UNUSED_MATERIALS_RETURN: _ClassVar[UnusedMaterials]
+    UNUSED_MATERIALS_SCRAP: _ClassVar[UnusedMaterials]
+
+class MissingIssues(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
+    __slots__ = ()
+    MISSING_ISSUES_UNSPECIFIED: _ClassVar[MissingIssues]
+    MISSING_ISSUES_REFUSE: _ClassVar[MissingIssues]
+    MISSING_ISSUES_ISSUE: _ClassVar[MissingIssues]
+    MISSING_ISSUES_SKIP: _ClassVar[MissingIssues]
 SOURCE_UNSPECIFIED: Source
 SOURCE_MAKE: Source
 SOURCE_BUY: Source
@@ -61,6 +77,7 @@ STOCK_MOVE_KIND_SCRAP: StockMoveKind
 STOCK_MOVE_KIND_MOVE: StockMoveKind
 STOCK_MOVE_KIND_RETURN: StockMoveKind
 STOCK_MOVE_KIND_DISASSEMBLY: StockMoveKind
+STOCK_MOVE_KIND_CANCELLATION: StockMoveKind
 OVER_ISSUE_UNSPECIFIED: OverIssue
 OVER_ISSUE_REFUSE: OverIssue
 OVER_ISSUE_WARN: OverIssue
@@ -77,6 +94,14 @@ WORK_ORDER_CHANGE_HOLD: WorkOrderChange
 WORK_ORDER_CHANGE_RESUME: WorkOrderChange
 WORK_ORDER_CHANGE_CLOSE: WorkOrderChange
 WORK_ORDER_CHANGE_CANCEL: WorkOrderChange
+UNUSED_MATERIALS_UNSPECIFIED: UnusedMaterials
+UNUSED_MATERIALS_REFUSE: UnusedMaterials
+UNUSED_MATERIALS_RETURN: UnusedMaterials
+UNUSED_MATERIALS_SCRAP: UnusedMaterials
+MISSING_ISSUES_UNSPECIFIED: MissingIssues
+MISSING_ISSUES_REFUSE: MissingIssues
+MISSING_ISSUES_ISSUE: MissingIssues
+MISSING_ISSUES_SKIP: MissingIssues
 
 class DefinePlant(_message.Message):
     __slots__ = ("plant_id", "name", "production_account_id", "scrap_account_id", "adjustment_account_id", "location_ids")
@@ -95,19 +120,21 @@ class DefinePlant(_message.Message):
     def __init__(self, plant_id: _Optional[int] = ..., name: _Optional[str] = ..., production_account_id: _Optional[int] = ..., scrap_account_id: _Optional[int] = ..., adjustment_account_id: _Optional[int] = ..., location_ids: _Optional[_Iterable[int]] = ...) -> None: ...
 
 class SetCalendar(_message.Message):
-    __slots__ = ("plant_id", "weekdays", "holidays", "seconds_per_day")
+    __slots__ = ("plant_id", "weekdays", "holidays", "seconds_per_day", "clear")
     PLANT_ID_FIELD_NUMBER: _ClassVar[int]
     WEEKDAYS_FIELD_NUMBER: _ClassVar[int]
     HOLIDAYS_FIELD_NUMBER: _ClassVar[int]
     SECONDS_PER_DAY_FIELD_NUMBER: _ClassVar[int]
+    CLEAR_FIELD_NUMBER: _ClassVar[int]
     plant_id: int
     weekdays: int
     holidays: _containers.RepeatedScalarFieldContainer[int]
     seconds_per_day: int
-    def __init__(self, plant_id: _Optional[int] = ..., weekdays: _Optional[int] = ..., holidays: _Optional[_Iterable[int]] = ..., seconds_per_day: _Optional[int] = ...) -> None: ...
+    clear: _types_pb2.ClearedSettings
+    def __init__(self, plant_id: _Optional[int] = ..., weekdays: _Optional[int] = ..., holidays: _Optional[_Iterable[int]] = ..., seconds_per_day: _Optional[int] = ..., clear: _Optional[_Union[_types_pb2.ClearedSettings, _Mapping]] = ...) -> None: ...
 
 class DefineItem(_message.Message):
-    __slots__ = ("asset_id", "source", "lead_days", "lot_rule", "safety_stock", "reorder_point", "standard_cost", "currency_asset_id", "lot_tracked", "phantom")
+    __slots__ = ("asset_id", "source", "lead_days", "lot_rule", "safety_stock", "reorder_point", "standard_cost", "currency_asset_id", "lot_tracked", "phantom", "clear")
     ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     SOURCE_FIELD_NUMBER: _ClassVar[int]
     LEAD_DAYS_FIELD_NUMBER: _ClassVar[int]
@@ -118,6 +145,7 @@ class DefineItem(_message.Message):
     CURRENCY_ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     LOT_TRACKED_FIELD_NUMBER: _ClassVar[int]
     PHANTOM_FIELD_NUMBER: _ClassVar[int]
+    CLEAR_FIELD_NUMBER: _ClassVar[int]
     asset_id: int
     source: Source
     lead_days: int
@@ -128,7 +156,8 @@ class DefineItem(_message.Message):
     currency_asset_id: int
     lot_tracked: bool
     phantom: bool
-    def __init__(self, asset_id: _Optional[int] = ..., source: _Optional[_Union[Source, str]] = ..., lead_days: _Optional[int] = ..., lot_rule: _Optional[_Union[LotRule, _Mapping]] = ..., safety_stock: _Optional[int] = ..., reorder_point: _Optional[int] = ..., standard_cost: _Optional[int] = ..., currency_asset_id: _Optional[int] = ..., lot_tracked: bool = ..., phantom: bool = ...) -> None: ...
+    clear: _types_pb2.ClearedSettings
+    def __init__(self, asset_id: _Optional[int] = ..., source: _Optional[_Union[Source, str]] = ..., lead_days: _Optional[int] = ..., lot_rule: _Optional[_Union[LotRule, _Mapping]] = ..., safety_stock: _Optional[int] = ..., reorder_point: _Optional[int] = ..., standard_cost: _Optional[int] = ..., currency_asset_id: _Optional[int] = ..., lot_tracked: bool = ..., phantom: bool = ..., clear: _Optional[_Union[_types_pb2.ClearedSettings, _Mapping]] = ...) -> None: ...
 
 class LotRule(_message.Message):
     __slots__ = ("fixed", "multiple")
@@ -216,47 +245,61 @@ class ReceiveStock(_message.Message):
     lot: str
     def __init__(self, location_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., quantity: _Optional[int] = ..., from_account_id: _Optional[int] = ..., lot: _Optional[str] = ...) -> None: ...
 
+class OrderLine(_message.Message):
+    __slots__ = ("plan_id", "line_id")
+    PLAN_ID_FIELD_NUMBER: _ClassVar[int]
+    LINE_ID_FIELD_NUMBER: _ClassVar[int]
+    plan_id: int
+    line_id: int
+    def __init__(self, plan_id: _Optional[int] = ..., line_id: _Optional[int] = ...) -> None: ...
+
 class IssueStock(_message.Message):
-    __slots__ = ("location_id", "asset_id", "quantity", "to_account_id", "lot")
+    __slots__ = ("location_id", "asset_id", "quantity", "to_account_id", "lot", "order_line")
     LOCATION_ID_FIELD_NUMBER: _ClassVar[int]
     ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     QUANTITY_FIELD_NUMBER: _ClassVar[int]
     TO_ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     LOT_FIELD_NUMBER: _ClassVar[int]
+    ORDER_LINE_FIELD_NUMBER: _ClassVar[int]
     location_id: int
     asset_id: int
     quantity: int
     to_account_id: int
     lot: str
-    def __init__(self, location_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., quantity: _Optional[int] = ..., to_account_id: _Optional[int] = ..., lot: _Optional[str] = ...) -> None: ...
+    order_line: OrderLine
+    def __init__(self, location_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., quantity: _Optional[int] = ..., to_account_id: _Optional[int] = ..., lot: _Optional[str] = ..., order_line: _Optional[_Union[OrderLine, _Mapping]] = ...) -> None: ...
 
 class AdjustStock(_message.Message):
-    __slots__ = ("location_id", "asset_id", "difference", "lot", "reason")
+    __slots__ = ("location_id", "asset_id", "difference", "lot", "reason", "require_lot")
     LOCATION_ID_FIELD_NUMBER: _ClassVar[int]
     ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     DIFFERENCE_FIELD_NUMBER: _ClassVar[int]
     LOT_FIELD_NUMBER: _ClassVar[int]
     REASON_FIELD_NUMBER: _ClassVar[int]
+    REQUIRE_LOT_FIELD_NUMBER: _ClassVar[int]
     location_id: int
     asset_id: int
     difference: int
     lot: str
     reason: str
-    def __init__(self, location_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., difference: _Optional[int] = ..., lot: _Optional[str] = ..., reason: _Optional[str] = ...) -> None: ...
+    require_lot: bool
+    def __init__(self, location_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., difference: _Optional[int] = ..., lot: _Optional[str] = ..., reason: _Optional[str] = ..., require_lot: bool = ...) -> None: ...
 
 class CountStock(_message.Message):
-    __slots__ = ("location_id", "asset_id", "counted", "lot", "reason")
+    __slots__ = ("location_id", "asset_id", "counted", "lot", "reason", "require_lot")
     LOCATION_ID_FIELD_NUMBER: _ClassVar[int]
     ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     COUNTED_FIELD_NUMBER: _ClassVar[int]
     LOT_FIELD_NUMBER: _ClassVar[int]
     REASON_FIELD_NUMBER: _ClassVar[int]
+    REQUIRE_LOT_FIELD_NUMBER: _ClassVar[int]
     location_id: int
     asset_id: int
     counted: int
     lot: str
     reason: str
-    def __init__(self, location_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., counted: _Optional[int] = ..., lot: _Optional[str] = ..., reason: _Optional[str] = ...) -> None: ...
+    require_lot: bool
+    def __init__(self, location_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., counted: _Optional[int] = ..., lot: _Optional[str] = ..., reason: _Optional[str] = ..., require_lot: bool = ...) -> None: ...
 
 class ScrapStock(_message.Message):
     __slots__ = ("location_id", "asset_id", "quantity", "lot", "reason")
@@ -321,12 +364,14 @@ class ReleaseWorkOrder(_message.Message):
     def __init__(self, work_order_id: _Optional[int] = ..., partial: bool = ...) -> None: ...
 
 class SetWorkOrder(_message.Message):
-    __slots__ = ("work_order_id", "change")
+    __slots__ = ("work_order_id", "change", "unused_materials")
     WORK_ORDER_ID_FIELD_NUMBER: _ClassVar[int]
     CHANGE_FIELD_NUMBER: _ClassVar[int]
+    UNUSED_MATERIALS_FIELD_NUMBER: _ClassVar[int]
     work_order_id: int
     change: WorkOrderChange
-    def __init__(self, work_order_id: _Optional[int] = ..., change: _Optional[_Union[WorkOrderChange, str]] = ...) -> None: ...
+    unused_materials: UnusedMaterials
+    def __init__(self, work_order_id: _Optional[int] = ..., change: _Optional[_Union[WorkOrderChange, str]] = ..., unused_materials: _Optional[_Union[UnusedMaterials, str]] = ...) -> None: ...
 
 class Material(_message.Message):
     __slots__ = ("component_id", "quantity", "lot")
@@ -367,18 +412,20 @@ class ReportOperation(_message.Message):
     def __init__(self, work_order_id: _Optional[int] = ..., operation: _Optional[int] = ..., good: _Optional[int] = ..., scrap: _Optional[int] = ...) -> None: ...
 
 class CompleteWorkOrder(_message.Message):
-    __slots__ = ("work_order_id", "good", "scrap", "loss", "lot")
+    __slots__ = ("work_order_id", "good", "scrap", "loss", "lot", "missing_issues")
     WORK_ORDER_ID_FIELD_NUMBER: _ClassVar[int]
     GOOD_FIELD_NUMBER: _ClassVar[int]
     SCRAP_FIELD_NUMBER: _ClassVar[int]
     LOSS_FIELD_NUMBER: _ClassVar[int]
     LOT_FIELD_NUMBER: _ClassVar[int]
+    MISSING_ISSUES_FIELD_NUMBER: _ClassVar[int]
     work_order_id: int
     good: int
     scrap: int
     loss: int
     lot: str
-    def __init__(self, work_order_id: _Optional[int] = ..., good: _Optional[int] = ..., scrap: _Optional[int] = ..., loss: _Optional[int] = ..., lot: _Optional[str] = ...) -> None: ...
+    missing_issues: MissingIssues
+    def __init__(self, work_order_id: _Optional[int] = ..., good: _Optional[int] = ..., scrap: _Optional[int] = ..., loss: _Optional[int] = ..., lot: _Optional[str] = ..., missing_issues: _Optional[_Union[MissingIssues, str]] = ...) -> None: ...
 
 class WorkOrder(_message.Message):
     __slots__ = ("work_order_id", "command_id", "plant_id", "product_id", "version", "location_id", "output_id", "quantity", "completed", "scrapped", "lost", "start_day", "due_day", "backflush", "optional", "over_issue", "state", "held", "cost", "plan_id")
@@ -449,7 +496,7 @@ class OrderYield(_message.Message):
     def __init__(self, asset_id: _Optional[int] = ..., quantity: _Optional[int] = ..., per: _Optional[int] = ...) -> None: ...
 
 class StockMoved(_message.Message):
-    __slots__ = ("kind", "location_id", "from_account_id", "to_account_id", "asset_id", "quantity", "counted", "lot", "reason")
+    __slots__ = ("kind", "location_id", "from_account_id", "to_account_id", "asset_id", "quantity", "counted", "lot", "reason", "order_line", "cancelled_sequence", "cancelled_kind")
     KIND_FIELD_NUMBER: _ClassVar[int]
     LOCATION_ID_FIELD_NUMBER: _ClassVar[int]
     FROM_ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
@@ -459,6 +506,9 @@ class StockMoved(_message.Message):
     COUNTED_FIELD_NUMBER: _ClassVar[int]
     LOT_FIELD_NUMBER: _ClassVar[int]
     REASON_FIELD_NUMBER: _ClassVar[int]
+    ORDER_LINE_FIELD_NUMBER: _ClassVar[int]
+    CANCELLED_SEQUENCE_FIELD_NUMBER: _ClassVar[int]
+    CANCELLED_KIND_FIELD_NUMBER: _ClassVar[int]
     kind: StockMoveKind
     location_id: int
     from_account_id: int
@@ -468,7 +518,10 @@ class StockMoved(_message.Message):
     counted: int
     lot: str
     reason: str
-    def __init__(self, kind: _Optional[_Union[StockMoveKind, str]] = ..., location_id: _Optional[int] = ..., from_account_id: _Optional[int] = ..., to_account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., quantity: _Optional[int] = ..., counted: _Optional[int] = ..., lot: _Optional[str] = ..., reason: _Optional[str] = ...) -> None: ...
+    order_line: OrderLine
+    cancelled_sequence: int
+    cancelled_kind: StockMoveKind
+    def __init__(self, kind: _Optional[_Union[StockMoveKind, str]] = ..., location_id: _Optional[int] = ..., from_account_id: _Optional[int] = ..., to_account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., quantity: _Optional[int] = ..., counted: _Optional[int] = ..., lot: _Optional[str] = ..., reason: _Optional[str] = ..., order_line: _Optional[_Union[OrderLine, _Mapping]] = ..., cancelled_sequence: _Optional[int] = ..., cancelled_kind: _Optional[_Union[StockMoveKind, str]] = ...) -> None: ...
 
 class LotsMoved(_message.Message):
     __slots__ = ("moves",)

@@ -111,7 +111,7 @@ class WhereUsed(_message.Message):
     def __init__(self, product_id: _Optional[int] = ..., version: _Optional[int] = ..., from_day: _Optional[int] = ..., output: _Optional[int] = ..., line: _Optional[_Union[_production_pb2.BomLine, _Mapping]] = ...) -> None: ...
 
 class StockLevel(_message.Message):
-    __slots__ = ("asset_id", "on_hand", "reserved", "available", "on_order", "safety_stock", "reorder_point", "locations", "blocked", "maximum", "to_replenish")
+    __slots__ = ("asset_id", "on_hand", "reserved", "available", "on_order", "safety_stock", "reorder_point", "locations", "blocked", "maximum", "to_replenish", "late_on_order")
     ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     ON_HAND_FIELD_NUMBER: _ClassVar[int]
     RESERVED_FIELD_NUMBER: _ClassVar[int]
@@ -123,6 +123,7 @@ class StockLevel(_message.Message):
     BLOCKED_FIELD_NUMBER: _ClassVar[int]
     MAXIMUM_FIELD_NUMBER: _ClassVar[int]
     TO_REPLENISH_FIELD_NUMBER: _ClassVar[int]
+    LATE_ON_ORDER_FIELD_NUMBER: _ClassVar[int]
     asset_id: int
     on_hand: int
     reserved: int
@@ -134,7 +135,8 @@ class StockLevel(_message.Message):
     blocked: int
     maximum: int
     to_replenish: int
-    def __init__(self, asset_id: _Optional[int] = ..., on_hand: _Optional[int] = ..., reserved: _Optional[int] = ..., available: _Optional[int] = ..., on_order: _Optional[int] = ..., safety_stock: _Optional[int] = ..., reorder_point: _Optional[int] = ..., locations: _Optional[_Iterable[_Union[LocationStock, _Mapping]]] = ..., blocked: _Optional[int] = ..., maximum: _Optional[int] = ..., to_replenish: _Optional[int] = ...) -> None: ...
+    late_on_order: int
+    def __init__(self, asset_id: _Optional[int] = ..., on_hand: _Optional[int] = ..., reserved: _Optional[int] = ..., available: _Optional[int] = ..., on_order: _Optional[int] = ..., safety_stock: _Optional[int] = ..., reorder_point: _Optional[int] = ..., locations: _Optional[_Iterable[_Union[LocationStock, _Mapping]]] = ..., blocked: _Optional[int] = ..., maximum: _Optional[int] = ..., to_replenish: _Optional[int] = ..., late_on_order: _Optional[int] = ...) -> None: ...
 
 class LocationStock(_message.Message):
     __slots__ = ("location_id", "on_hand", "reserved", "available", "blocked")
@@ -501,14 +503,16 @@ class ListStockResponse(_message.Message):
     def __init__(self, stock: _Optional[_Iterable[_Union[StockLevel, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
 
 class ListReorderRequest(_message.Message):
-    __slots__ = ("plant_id", "page", "consistency")
+    __slots__ = ("plant_id", "page", "consistency", "count_late_orders")
     PLANT_ID_FIELD_NUMBER: _ClassVar[int]
     PAGE_FIELD_NUMBER: _ClassVar[int]
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    COUNT_LATE_ORDERS_FIELD_NUMBER: _ClassVar[int]
     plant_id: int
     page: _queries_pb2.Page
     consistency: _types_pb2.Consistency
-    def __init__(self, plant_id: _Optional[int] = ..., page: _Optional[_Union[_queries_pb2.Page, _Mapping]] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ...) -> None: ...
+    count_late_orders: bool
+    def __init__(self, plant_id: _Optional[int] = ..., page: _Optional[_Union[_queries_pb2.Page, _Mapping]] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ..., count_late_orders: bool = ...) -> None: ...
 
 class ListReorderResponse(_message.Message):
     __slots__ = ("stock", "next_page_token", "position")
@@ -521,16 +525,18 @@ class ListReorderResponse(_message.Message):
     def __init__(self, stock: _Optional[_Iterable[_Union[StockLevel, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
 
 class ListStockPoliciesRequest(_message.Message):
-    __slots__ = ("plant_id", "to_replenish", "page", "consistency")
+    __slots__ = ("plant_id", "to_replenish", "page", "consistency", "count_late_orders")
     PLANT_ID_FIELD_NUMBER: _ClassVar[int]
     TO_REPLENISH_FIELD_NUMBER: _ClassVar[int]
     PAGE_FIELD_NUMBER: _ClassVar[int]
     CONSISTENCY_FIELD_NUMBER: _ClassVar[int]
+    COUNT_LATE_ORDERS_FIELD_NUMBER: _ClassVar[int]
     plant_id: int
     to_replenish: bool
     page: _queries_pb2.Page
     consistency: _types_pb2.Consistency
-    def __init__(self, plant_id: _Optional[int] = ..., to_replenish: bool = ..., page: _Optional[_Union[_queries_pb2.Page, _Mapping]] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ...) -> None: ...
+    count_late_orders: bool
+    def __init__(self, plant_id: _Optional[int] = ..., to_replenish: bool = ..., page: _Optional[_Union[_queries_pb2.Page, _Mapping]] = ..., consistency: _Optional[_Union[_types_pb2.Consistency, _Mapping]] = ..., count_late_orders: bool = ...) -> None: ...
 
 class ListStockPoliciesResponse(_message.Message):
     __slots__ = ("policies", "next_page_token", "position")
@@ -543,20 +549,22 @@ class ListStockPoliciesResponse(_message.Message):
     def __init__(self, policies: _Optional[_Iterable[_Union[KeptStock, _Mapping]]] = ..., next_page_token: _Optional[str] = ..., position: _Optional[_Union[_types_pb2.Position, _Mapping]] = ...) -> None: ...
 
 class KeptStock(_message.Message):
-    __slots__ = ("item_id", "location_id", "policy", "available", "on_order", "to_replenish")
+    __slots__ = ("item_id", "location_id", "policy", "available", "on_order", "to_replenish", "late_on_order")
     ITEM_ID_FIELD_NUMBER: _ClassVar[int]
     LOCATION_ID_FIELD_NUMBER: _ClassVar[int]
     POLICY_FIELD_NUMBER: _ClassVar[int]
     AVAILABLE_FIELD_NUMBER: _ClassVar[int]
     ON_ORDER_FIELD_NUMBER: _ClassVar[int]
     TO_REPLENISH_FIELD_NUMBER: _ClassVar[int]
+    LATE_ON_ORDER_FIELD_NUMBER: _ClassVar[int]
     item_id: int
     location_id: int
     policy: _master_data_pb2.StockPolicy
     available: int
     on_order: int
     to_replenish: int
-    def __init__(self, item_id: _Optional[int] = ..., location_id: _Optional[int] = ..., policy: _Optional[_Union[_master_data_pb2.StockPolicy, _Mapping]] = ..., available: _Optional[int] = ..., on_order: _Optional[int] = ..., to_replenish: _Optional[int] = ...) -> None: ...
+    late_on_order: int
+    def __init__(self, item_id: _Optional[int] = ..., location_id: _Optional[int] = ..., policy: _Optional[_Union[_master_data_pb2.StockPolicy, _Mapping]] = ..., available: _Optional[int] = ..., on_order: _Optional[int] = ..., to_replenish: _Optional[int] = ..., late_on_order: _Optional[int] = ...) -> None: ...
 
 class ListLotsRequest(_message.Message):
     __slots__ = ("asset_id", "account_id", "lot", "page", "consistency")

@@ -68,20 +68,22 @@ class QuotesSet(_message.Message):
     def __init__(self, request: _Optional[_Union[MassQuote, _Mapping]] = ..., results: _Optional[_Iterable[_Union[QuoteResult, _Mapping]]] = ..., cancelled_others: _Optional[int] = ...) -> None: ...
 
 class SetQuoteProtection(_message.Message):
-    __slots__ = ("account_id", "asset_id", "window_ms", "traded_max", "net_max", "block_ms")
+    __slots__ = ("account_id", "asset_id", "window_ms", "traded_max", "net_max", "block_ms", "clear")
     ACCOUNT_ID_FIELD_NUMBER: _ClassVar[int]
     ASSET_ID_FIELD_NUMBER: _ClassVar[int]
     WINDOW_MS_FIELD_NUMBER: _ClassVar[int]
     TRADED_MAX_FIELD_NUMBER: _ClassVar[int]
     NET_MAX_FIELD_NUMBER: _ClassVar[int]
     BLOCK_MS_FIELD_NUMBER: _ClassVar[int]
+    CLEAR_FIELD_NUMBER: _ClassVar[int]
     account_id: int
     asset_id: int
     window_ms: int
     traded_max: int
     net_max: int
     block_ms: int
-    def __init__(self, account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., window_ms: _Optional[int] = ..., traded_max: _Optional[int] = ..., net_max: _Optional[int] = ..., block_ms: _Optional[int] = ...) -> None: ...
+    clear: _types_pb2.ClearedSettings
+    def __init__(self, account_id: _Optional[int] = ..., asset_id: _Optional[int] = ..., window_ms: _Optional[int] = ..., traded_max: _Optional[int] = ..., net_max: _Optional[int] = ..., block_ms: _Optional[int] = ..., clear: _Optional[_Union[_types_pb2.ClearedSettings, _Mapping]] = ...) -> None: ...
 
 class QuoteProtectionTriggered(_message.Message):
     __slots__ = ("account_id", "asset_id", "traded", "net", "blocked_until")

@@ -253,6 +253,14 @@ class Rejection(int, metaclass=_enum_type_wrapper.EnumTypeWrapper):
     REJECTION_DEADLINE_PASSED: _ClassVar[Rejection]
     REJECTION_NOTIONAL_BELOW_MIN: _ClassVar[Rejection]
     REJECTION_MAXIMUM_FEE_CHANGED: _ClassVar[Rejection]
+    REJECTION_UNKNOWN_MOVEMENT: _ClassVar[Rejection]
+    REJECTION_MOVEMENT_CANCELLED: _ClassVar[Rejection]
+    REJECTION_LATER_MOVEMENT_STANDS: _ClassVar[Rejection]
+    REJECTION_MOVEMENT_TOO_OLD: _ClassVar[Rejection]
+    REJECTION_RECEIPT_REQUIRED: _ClassVar[Rejection]
+    REJECTION_MATERIALS_NOT_ISSUED: _ClassVar[Rejection]
+    REJECTION_MATERIALS_UNUSED: _ClassVar[Rejection]
+    REJECTION_NOT_THE_ORDER_LINE: _ClassVar[Rejection]
 ASSET_KIND_UNSPECIFIED: AssetKind
 ASSET_KIND_CURRENCY: AssetKind
 ASSET_KIND_SECURITY: AssetKind
@@ -471,6 +479,14 @@ REJECTION_QUOTING_BLOCKED: Rejection
 REJECTION_DEADLINE_PASSED: Rejection
 REJECTION_NOTIONAL_BELOW_MIN: Rejection
 REJECTION_MAXIMUM_FEE_CHANGED: Rejection
+REJECTION_UNKNOWN_MOVEMENT: Rejection
+REJECTION_MOVEMENT_CANCELLED: Rejection
+REJECTION_LATER_MOVEMENT_STANDS: Rejection
+REJECTION_MOVEMENT_TOO_OLD: Rejection
+REJECTION_RECEIPT_REQUIRED: Rejection
+REJECTION_MATERIALS_NOT_ISSUED: Rejection
+REJECTION_MATERIALS_UNUSED: Rejection
+REJECTION_NOT_THE_ORDER_LINE: Rejection
 
 class Position(_message.Message):
     __slots__ = ("term", "index", "sequence")
@@ -563,3 +579,73 @@ class ExactPrice(_message.Message):
     millionths: int
     per_quantity: int
     def __init__(self, amount: _Optional[int] = ..., millionths: _Optional[int] = ..., per_quantity: _Optional[int] = ...) -> None: ...
+
+class ClearedSettings(_message.Message):
+    __slots__ = ("all", "allowed", "credit_limit", "order_max", "open_max", "position_max", "static_band", "dynamic_band", "auction_seconds", "extension_seconds", "extensions_max", "random_end_seconds", "nearest_limit", "maker_fee", "taker_fee", "unit_fees", "traded_max", "net_max", "block_ms", "commands_per_second", "reads_per_second", "safety_stock", "reorder_point", "maximum", "from_location_id", "lead_days", "lot_rule", "standard_cost", "phantom", "lot_tracked", "seconds_per_day", "days", "holidays")
+    ALL_FIELD_NUMBER: _ClassVar[int]
+    ALLOWED_FIELD_NUMBER: _ClassVar[int]
+    CREDIT_LIMIT_FIELD_NUMBER: _ClassVar[int]
+    ORDER_MAX_FIELD_NUMBER: _ClassVar[int]
+    OPEN_MAX_FIELD_NUMBER: _ClassVar[int]
+    POSITION_MAX_FIELD_NUMBER: _ClassVar[int]
+    STATIC_BAND_FIELD_NUMBER: _ClassVar[int]
+    DYNAMIC_BAND_FIELD_NUMBER: _ClassVar[int]
+    AUCTION_SECONDS_FIELD_NUMBER: _ClassVar[int]
+    EXTENSION_SECONDS_FIELD_NUMBER: _ClassVar[int]
+    EXTENSIONS_MAX_FIELD_NUMBER: _ClassVar[int]
+    RANDOM_END_SECONDS_FIELD_NUMBER: _ClassVar[int]
+    NEAREST_LIMIT_FIELD_NUMBER: _ClassVar[int]
+    MAKER_FEE_FIELD_NUMBER: _ClassVar[int]
+    TAKER_FEE_FIELD_NUMBER: _ClassVar[int]
+    UNIT_FEES_FIELD_NUMBER: _ClassVar[int]
+    TRADED_MAX_FIELD_NUMBER: _ClassVar[int]
+    NET_MAX_FIELD_NUMBER: _ClassVar[int]
+    BLOCK_MS_FIELD_NUMBER: _ClassVar[int]
+    COMMANDS_PER_SECOND_FIELD_NUMBER: _ClassVar[int]
+    READS_PER_SECOND_FIELD_NUMBER: _ClassVar[int]
+    SAFETY_STOCK_FIELD_NUMBER: _ClassVar[int]
+    REORDER_POINT_FIELD_NUMBER: _ClassVar[int]
+    MAXIMUM_FIELD_NUMBER: _ClassVar[int]
+    FROM_LOCATION_ID_FIELD_NUMBER: _ClassVar[int]
+    LEAD_DAYS_FIELD_NUMBER: _ClassVar[int]
+    LOT_RULE_FIELD_NUMBER: _ClassVar[int]
+    STANDARD_COST_FIELD_NUMBER: _ClassVar[int]
+    PHANTOM_FIELD_NUMBER: _ClassVar[int]
+    LOT_TRACKED_FIELD_NUMBER: _ClassVar[int]
+    SECONDS_PER_DAY_FIELD_NUMBER: _ClassVar[int]
+    DAYS_FIELD_NUMBER: _ClassVar[int]
+    HOLIDAYS_FIELD_NUMBER: _ClassVar[int]
+    all: bool
+    allowed: bool
+    credit_limit: bool
+    order_max: bool
+    open_max: bool
+    position_max: bool
+    static_band: bool
+    dynamic_band: bool
+    auction_seconds: bool
+    extension_seconds: bool
+    extensions_max: bool
+    random_end_seconds: bool
+    nearest_limit: bool
+    maker_fee: bool
+    taker_fee: bool
+    unit_fees: bool
+    traded_max: bool
+    net_max: bool
+    block_ms: bool
+    commands_per_second: bool
+    reads_per_second: bool
+    safety_stock: bool
+    reorder_point: bool
+    maximum: bool
+    from_location_id: bool
+    lead_days: bool
+    lot_rule: bool
+    standard_cost: bool
+    phantom: bool
+    lot_tracked: bool
+    seconds_per_day: bool
+    days: bool
+    holidays: bool
+    def __init__(self, all: bool = ..., allowed: bool = ..., credit_limit: bool = ..., order_max: bool = ..., open_max: bool = ..., position_max: bool = ..., static_band: bool = ..., dynamic_band: bool = ..., auction_seconds: bool = ..., extension_seconds: bool = ..., extensions_max: bool = ..., random_end_seconds: bool = ..., nearest_limit: bool = ..., maker_fee: bool = ..., taker_fee: bool = ..., unit_fees: bool = ..., traded_max: bool = ..., net_max: bool = ..., block_ms: bool = ..., commands_per_second: bool = ..., reads_per_second: bool = ..., safety_stock: bool = ..., reorder_point: bool = ..., maximum: bool = ..., from_location_id: bool = ..., lead_days: bool = ..., lot_rule: bool = ..., standard_cost: bool = ..., phantom: bool = ..., lot_tracked: bool = ..., seconds_per_day: bool = ..., days: bool = ..., holidays: bool = ...) -> None: ...

@@ -85,16 +85,18 @@ class DelistMarket(_message.Message):
     def __init__(self, market_id: _Optional[int] = ...) -> None: ...
 
 class SetFeeTier(_message.Message):
-    __slots__ = ("tier", "market_id", "rates", "unit_fees")
+    __slots__ = ("tier", "market_id", "rates", "unit_fees", "clear")
     TIER_FIELD_NUMBER: _ClassVar[int]
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     RATES_FIELD_NUMBER: _ClassVar[int]
     UNIT_FEES_FIELD_NUMBER: _ClassVar[int]
+    CLEAR_FIELD_NUMBER: _ClassVar[int]
     tier: str
     market_id: int
     rates: FeeRates
     unit_fees: UnitFees
-    def __init__(self, tier: _Optional[str] = ..., market_id: _Optional[int] = ..., rates: _Optional[_Union[FeeRates, _Mapping]] = ..., unit_fees: _Optional[_Union[UnitFees, _Mapping]] = ...) -> None: ...
+    clear: _types_pb2.ClearedSettings
+    def __init__(self, tier: _Optional[str] = ..., market_id: _Optional[int] = ..., rates: _Optional[_Union[FeeRates, _Mapping]] = ..., unit_fees: _Optional[_Union[UnitFees, _Mapping]] = ..., clear: _Optional[_Union[_types_pb2.ClearedSettings, _Mapping]] = ...) -> None: ...
 
 class AssignFeeTier(_message.Message):
     __slots__ = ("account_id", "tier")
@@ -131,14 +133,16 @@ class SetReferencePrice(_message.Message):
     def __init__(self, market_id: _Optional[int] = ..., price: _Optional[int] = ..., corrects_first_price: bool = ...) -> None: ...
 
 class SetAuctionRules(_message.Message):
-    __slots__ = ("market_id", "rules", "seed")
+    __slots__ = ("market_id", "rules", "seed", "clear")
     MARKET_ID_FIELD_NUMBER: _ClassVar[int]
     RULES_FIELD_NUMBER: _ClassVar[int]
     SEED_FIELD_NUMBER: _ClassVar[int]
+    CLEAR_FIELD_NUMBER: _ClassVar[int]
     market_id: int
     rules: AuctionRules
     seed: int
-    def __init__(self, market_id: _Optional[int] = ..., rules: _Optional[_Union[AuctionRules, _Mapping]] = ..., seed: _Optional[int] = ...) -> None: ...
+    clear: _types_pb2.ClearedSettings
+    def __init__(self, market_id: _Optional[int] = ..., rules: _Optional[_Union[AuctionRules, _Mapping]] = ..., seed: _Optional[int] = ..., clear: _Optional[_Union[_types_pb2.ClearedSettings, _Mapping]] = ...) -> None: ...
 
 class AuctionRules(_message.Message):
     __slots__ = ("extension_seconds", "extensions_max", "random_end_seconds", "nearest_limit")

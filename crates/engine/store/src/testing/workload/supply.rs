@@ -3,12 +3,12 @@
 use super::production::{CART, GLUE, PLANT, SHELF, WHEEL, create_work_order};
 use super::{ISSUER, code, plain, transfer};
 use counterfoil_core::command::{
-    Body, Capacity, CarryOverValue, ChangeMaterials, Command, CompleteWorkOrder, ConfirmPurchase, DemandLine,
-    DescribeItem, Disassemble, IssueMaterials, LotChange, Material, MaterialChange, PlaceCustomerOrder,
-    PlacePricedOrder, PlacePurchaseOrder, PolicyKey, PurchaseOrderLine, PurchaseReceipt, Receipt, ReceiptTerms,
-    ReceiveGoods, ReceivePurchase, ReceiveStock, ReleaseIssuedLot, ReleaseWorkOrder, ReplanWorkOrder, ReportOperation,
-    ReturnPurchase, Revaluation, RevalueStock, ReverseTransfer, Salvage, SetLot, SetStockPolicy, SetWorkCentre,
-    StockPolicy, TransferMode, UndoCompletion, UpdateItem, WorkCentreKey,
+    Body, CancelMovement, Capacity, CarryOverValue, ChangeMaterials, Command, CompleteWorkOrder, ConfirmPurchase,
+    CorrectPrice, DemandLine, DescribeItem, Disassemble, IssueMaterials, LotChange, Material, MaterialChange,
+    PlaceCustomerOrder, PlacePricedOrder, PlacePurchaseOrder, PolicyKey, PurchaseOrderLine, PurchaseReceipt, Receipt,
+    ReceiptTerms, ReceiveGoods, ReceivePurchase, ReceiveStock, ReceivedGoods, ReleaseIssuedLot, ReleaseWorkOrder,
+    ReplanWorkOrder, ReportOperation, ReturnPurchase, Revaluation, RevalueStock, ReverseTransfer, Salvage, SetLot,
+    SetStockPolicy, SetWorkCentre, StockPolicy, TransferMode, UndoCompletion, UpdateItem, WorkCentreKey,
 };
 use counterfoil_core::types::{
     AccountId, Amount, CommandId, Day, ExactPrice, LongText, PlanLineId, Price, PurchaseId, Quantity, Sequence, Text,
@@ -22,6 +22,15 @@ pub fn supply(last: Sequence) -> Vec<Command> {
     let wheels = PurchaseOrderLine { planned: None, item: WHEEL, quantity: Quantity(10), due, price: Price(3) };
     let carts = DemandLine { line: PlanLineId(1), product: CART, quantity: one, due };
     let receipt = Some(PurchaseReceipt { from: ISSUER, lot: None });
+    let receive = Body::from(ReceivePurchase {
+        purchase,
+        quantity: one,
+        receipt,
+        earlier_receipt: None,
+        refuse_ambiguous: false,
+    });
+    let price = ExactPrice { amount: Price(4), millionths: 0, per: one };
+    let invoice = CorrectPrice { goods: ReceivedGoods::Purchase(purchase), price, reason: code("INV-1") };
     let bodies = [
         create_work_order(true),
         Body::ReplanWorkOrder(ReplanWorkOrder { work_order, quantity: few, start: Day(1), due }),
@@ -33,13 +42,10 @@ pub fn supply(last: Sequence) -> Vec<Command> {
             lines: vec![wheels],
         }),
         Body::ConfirmPurchase(ConfirmPurchase { purchase, quantity: few, due }),
-        Body::from(ReceivePurchase {
-            purchase,
-            quantity: one,
-            receipt,
-            earlier_receipt: None,
-            refuse_ambiguous: false,
-        }),
+        receive.clone(),
+        Body::CancelMovement(CancelMovement { movement: last.plus(5), reason: code("TYPO") }),
+        receive,
+        Body::CorrectPrice(Box::new(invoice)),
         Body::ReturnPurchase(ReturnPurchase {
             purchase,
             quantity: one,
