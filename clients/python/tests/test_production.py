@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import dataclasses
 from decimal import Decimal
 
 from counterfoil import Client
 from counterfoil.messages import (
     AssetKind,
     BomLine,
+    CancelMovement,
     CompleteWorkOrder,
+    CorrectPrice,
     CreateAccount,
     CreateAsset,
     CreatePlan,
@@ -138,6 +141,14 @@ def test_from_a_plan_to_the_finished_goods(client: Client) -> None:
     client.execute(RevalueStock(plant_id=PLANT, item_id=GLUE, added_value="0.25", reason="FREIGHT"))
     values = client.list_stock_value(plant_id=PLANT, moving_average=True)
     assert {it.item_id: it.closing_value for it in values} == {GLUE: Decimal("10.75"), TOY: 20 + 300}
+
+    position = client.execute(dataclasses.replace(goods, lot="G3")).position
+    assert position is not None
+    invoiced = ExactPrice(amount=900, per_quantity=1000)
+    client.execute(CorrectPrice(receipt_sequence=position.sequence, price=invoiced, reason="INV-1"))
+    assert next(iter(client.list_stock_value(plant_id=PLANT, moving_average=True))).closing_value == Decimal("24.25")
+    client.execute(CancelMovement(movement_sequence=position.sequence, reason="TYPO"))
+    assert next(iter(client.list_stock_value(plant_id=PLANT, moving_average=True))).closing_value == Decimal("10.75")
 
     # Every event can be decoded, even by a new client that starts in the middle of a record.
     newest = client.get_status().sequence
