@@ -187,7 +187,9 @@ async fn a_command_changes_only_the_settings_that_it_gives() {
             } else if setting.kind().as_message().is_none() {
                 cases.push((5, body(&[(setting, 0)]), body(&[others.as_slice(), &[(setting, 0)]].concat())));
             }
-            for (level, request, expected) in cases {
+            for (level, request, mut expected) in cases {
+                // No event reveals an auction's seed.
+                expected.as_object_mut().unwrap().remove("seed");
                 let (status, response) = execute(&web, 4, &kind, &body(&all)).await;
                 assert_eq!(status, StatusCode::OK, "{kind}: {response}");
                 let (_, response) = execute(&web, level, &kind, &request).await;

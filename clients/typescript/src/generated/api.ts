@@ -49,50 +49,6 @@ export type Entity =
   | "NODE"
   | "COMMAND";
 
-/** A set of operations that a principal may perform. Every role includes read access to its scope. */
-export type Role =
-  | "ROLE_READER"
-  | "ROLE_TRADER"
-  | "ROLE_PLANNER"
-  | "ROLE_OPERATOR"
-  | "ROLE_ADMINISTRATOR"
-  | "ROLE_CONTROLLER";
-
-/** The kind of an audited action that is not a ledger command. */
-export type AuditAct =
-  | "AUDIT_ACT_REFUSED"
-  | "AUDIT_ACT_OPERATED"
-  | "AUDIT_ACT_AUDITED";
-
-/** The class of an account in the chart of accounts. It determines the account's normal side. */
-export type AccountType =
-  | "ACCOUNT_TYPE_ASSET"
-  | "ACCOUNT_TYPE_LIABILITY"
-  | "ACCOUNT_TYPE_EQUITY"
-  | "ACCOUNT_TYPE_REVENUE"
-  | "ACCOUNT_TYPE_EXPENSE";
-
-/** A side of an account. The ledger's `posted` balance is credits minus debits, so a debit balance is negative. */
-export type EntrySide =
-  | "ENTRY_SIDE_DEBIT"
-  | "ENTRY_SIDE_CREDIT";
-
-/** What happened to a leg of a transaction. */
-export type LegChange =
-  | "LEG_CHANGE_POSTED"
-  | "LEG_CHANGE_HELD"
-  | "LEG_CHANGE_INCREASED"
-  | "LEG_CHANGE_CAPTURED"
-  | "LEG_CHANGE_SETTLED"
-  | "LEG_CHANGE_VOIDED"
-  | "LEG_CHANGE_EXPIRED";
-
-export type GatewayAction =
-  | "GATEWAY_ACTION_CLAIM"
-  | "GATEWAY_ACTION_SAVE"
-  | "GATEWAY_ACTION_RELEASE"
-  | "GATEWAY_ACTION_FORGET";
-
 /** The kind of an asset. */
 export type AssetKind =
   | "ASSET_KIND_CURRENCY"
@@ -329,7 +285,59 @@ export type Rejection =
   | "REJECTION_QUOTING_BLOCKED"
   | "REJECTION_DEADLINE_PASSED"
   | "REJECTION_NOTIONAL_BELOW_MIN"
-  | "REJECTION_MAXIMUM_FEE_CHANGED";
+  | "REJECTION_MAXIMUM_FEE_CHANGED"
+  | "REJECTION_UNKNOWN_MOVEMENT"
+  | "REJECTION_MOVEMENT_CANCELLED"
+  | "REJECTION_LATER_MOVEMENT_STANDS"
+  | "REJECTION_MOVEMENT_TOO_OLD"
+  | "REJECTION_RECEIPT_REQUIRED"
+  | "REJECTION_MATERIALS_NOT_ISSUED"
+  | "REJECTION_MATERIALS_UNUSED"
+  | "REJECTION_NOT_THE_ORDER_LINE";
+
+/** A set of operations that a principal may perform. Every role includes read access to its scope. */
+export type Role =
+  | "ROLE_READER"
+  | "ROLE_TRADER"
+  | "ROLE_PLANNER"
+  | "ROLE_OPERATOR"
+  | "ROLE_ADMINISTRATOR"
+  | "ROLE_CONTROLLER";
+
+/** The kind of an audited action that is not a ledger command. */
+export type AuditAct =
+  | "AUDIT_ACT_REFUSED"
+  | "AUDIT_ACT_OPERATED"
+  | "AUDIT_ACT_AUDITED";
+
+/** The class of an account in the chart of accounts. It determines the account's normal side. */
+export type AccountType =
+  | "ACCOUNT_TYPE_ASSET"
+  | "ACCOUNT_TYPE_LIABILITY"
+  | "ACCOUNT_TYPE_EQUITY"
+  | "ACCOUNT_TYPE_REVENUE"
+  | "ACCOUNT_TYPE_EXPENSE";
+
+/** A side of an account. The ledger's `posted` balance is credits minus debits, so a debit balance is negative. */
+export type EntrySide =
+  | "ENTRY_SIDE_DEBIT"
+  | "ENTRY_SIDE_CREDIT";
+
+/** What happened to a leg of a transaction. */
+export type LegChange =
+  | "LEG_CHANGE_POSTED"
+  | "LEG_CHANGE_HELD"
+  | "LEG_CHANGE_INCREASED"
+  | "LEG_CHANGE_CAPTURED"
+  | "LEG_CHANGE_SETTLED"
+  | "LEG_CHANGE_VOIDED"
+  | "LEG_CHANGE_EXPIRED";
+
+export type GatewayAction =
+  | "GATEWAY_ACTION_CLAIM"
+  | "GATEWAY_ACTION_SAVE"
+  | "GATEWAY_ACTION_RELEASE"
+  | "GATEWAY_ACTION_FORGET";
 
 /** How an item is procured. */
 export type Source =
@@ -345,7 +353,8 @@ export type StockMoveKind =
   | "STOCK_MOVE_KIND_SCRAP"
   | "STOCK_MOVE_KIND_MOVE"
   | "STOCK_MOVE_KIND_RETURN"
-  | "STOCK_MOVE_KIND_DISASSEMBLY";
+  | "STOCK_MOVE_KIND_DISASSEMBLY"
+  | "STOCK_MOVE_KIND_CANCELLATION";
 
 /** The policy for issuing more material to a work order than it requires. */
 export type OverIssue =
@@ -368,6 +377,18 @@ export type WorkOrderChange =
   | "WORK_ORDER_CHANGE_RESUME"
   | "WORK_ORDER_CHANGE_CLOSE"
   | "WORK_ORDER_CHANGE_CANCEL";
+
+/** What happens to the unused materials of a work order that is closed or cancelled. */
+export type UnusedMaterials =
+  | "UNUSED_MATERIALS_REFUSE"
+  | "UNUSED_MATERIALS_RETURN"
+  | "UNUSED_MATERIALS_SCRAP";
+
+/** What a completion does about the materials that its units require, and that have not been issued. */
+export type MissingIssues =
+  | "MISSING_ISSUES_REFUSE"
+  | "MISSING_ISSUES_ISSUE"
+  | "MISSING_ISSUES_SKIP";
 
 /** The state of a production plan. */
 export type PlanState =
@@ -533,6 +554,219 @@ export type TraceDirection =
   | "TRACE_DIRECTION_FORWARD"
   | "TRACE_DIRECTION_BACKWARD";
 
+/** The position in the log at which a command was applied or a read was served. */
+export interface Position {
+  /** The Raft term of the log entry. */
+  term: bigint;
+  /** The index of the log entry. */
+  index: bigint;
+  /** The event sequence: the first event of a command, or the last event visible to a read. */
+  sequence: bigint;
+}
+
+/** An account's balance in one asset. */
+export interface Balance {
+  accountId: bigint;
+  assetId: number;
+  /** The settled balance. */
+  posted: bigint;
+  /** The amount reserved by open orders, pending transfers and work orders. */
+  reserved: bigint;
+  /** `posted` minus `reserved` and `blocked`. */
+  available: bigint;
+  /** The amount by which `available` may go below zero. */
+  creditLimit: bigint;
+  /** Whether the account may receive the asset. Applies only to restricted accounts. */
+  allowed: boolean;
+  /** For a plant's location: the quantity in expired or quarantined lots. */
+  blocked: bigint;
+  /** For a past balance: true if `blocked` is reported as 0 because finding it would read too much history. */
+  blockedUnknown: boolean;
+  /** The number of postings to this balance, including those of reservations. A transaction's condition can require it. */
+  version: bigint;
+  /** Set if the right to issue the asset was granted or withheld, as in SetAccountAsset. */
+  mayIssue?: boolean;
+  /** The highest balance that the account may reach. */
+  balanceMax?: bigint;
+  /** The amounts on the account's normal side, with those of incoming holds. Unset for a past balance. */
+  normal?: NormalBalance;
+}
+
+/** A balance on its account's normal side: debits minus credits for asset and expense accounts, and credits minus debits for
+ * all others. */
+export interface NormalBalance {
+  assetId: number;
+  /** The settled amount. */
+  posted: bigint;
+  /** The amount that holds will add. */
+  pendingIn: bigint;
+  /** The amount that holds and other reservations will take. */
+  pendingOut: bigint;
+  /** `posted` minus blocked stock and `pending_out`, except the legs that a hold pays from its own proceeds. */
+  available: bigint;
+}
+
+/** One signed change to a balance, and the resulting balance. */
+export interface Posting {
+  accountId: bigint;
+  assetId: number;
+  /** The change to `posted`. The postings of one event sum to zero for each asset. */
+  amount: bigint;
+  /** The change to `reserved`. */
+  hold: bigint;
+  /** The settled balance after the posting. */
+  posted: bigint;
+  /** The reserved amount after the posting. */
+  reserved: bigint;
+  /** The posting's serial number within this balance. Numbers start at 1 and have no gaps, so a missing posting in a
+   * statement can be detected. */
+  number: bigint;
+}
+
+/** The consistency level of a read. */
+export interface Consistency {
+  /** The read sees every command that was acknowledged before the read was sent. This is the default. */
+  linearizable?: boolean;
+  /** The read waits until the node has applied the event with this sequence. */
+  atLeastSequence?: bigint;
+  /** The read is served immediately from the node's local state, which may be out of date. */
+  stale?: boolean;
+}
+
+/** The consistency level of a read. */
+export interface ConsistencyInput {
+  /** The read sees every command that was acknowledged before the read was sent. This is the default. */
+  linearizable?: boolean;
+  /** The read waits until the node has applied the event with this sequence. */
+  atLeastSequence?: bigint;
+  /** The read is served immediately from the node's local state, which may be out of date. */
+  stale?: boolean;
+}
+
+/** The price of a quantity of an item, in the item's currency. It can be the price of a pack, and it can be less than
+ * the currency's smallest unit. In a currency with cents, 21.00 per reel of 5,000 is {amount: 2100, per_quantity: 5000},
+ * and 0.0042 per piece is {millionths: 420000, per_quantity: 1}. */
+export interface ExactPrice {
+  /** The whole part of the price, in the currency's smallest unit. */
+  amount: bigint;
+  /** The rest of the price, in millionths of the currency's smallest unit: 0 to 999,999. */
+  millionths: number;
+  /** The quantity that the price is for, in the item's smallest unit. */
+  perQuantity: bigint;
+}
+
+/** The price of a quantity of an item, in the item's currency. It can be the price of a pack, and it can be less than
+ * the currency's smallest unit. In a currency with cents, 21.00 per reel of 5,000 is {amount: 2100, per_quantity: 5000},
+ * and 0.0042 per piece is {millionths: 420000, per_quantity: 1}. */
+export interface ExactPriceInput {
+  /** The whole part of the price, in the currency's smallest unit. */
+  amount?: bigint;
+  /** The rest of the price, in millionths of the currency's smallest unit: 0 to 999,999. */
+  millionths?: number;
+  /** The quantity that the price is for, in the item's smallest unit. */
+  perQuantity?: bigint;
+}
+
+/** The settings that a command sets to zero, false or empty, which removes a limit. Protobuf does not distinguish those
+ * values from an omitted field. A command that has this message, even an empty one, keeps every other setting that is
+ * zero, false or empty in the request. At API level 5, an omitted message counts as an empty one. */
+export interface ClearedSettings {
+  /** Resets every setting that the command omits, as below API level 5. */
+  all: boolean;
+  /** For SetAccountAsset. */
+  allowed: boolean;
+  creditLimit: boolean;
+  /** For SetTradingLimits. */
+  orderMax: boolean;
+  openMax: boolean;
+  positionMax: boolean;
+  /** For SetPriceBands. */
+  staticBand: boolean;
+  dynamicBand: boolean;
+  auctionSeconds: boolean;
+  /** For SetAuctionRules. */
+  extensionSeconds: boolean;
+  extensionsMax: boolean;
+  randomEndSeconds: boolean;
+  nearestLimit: boolean;
+  /** For SetFeeTier. */
+  makerFee: boolean;
+  takerFee: boolean;
+  unitFees: boolean;
+  /** For SetQuoteProtection. */
+  tradedMax: boolean;
+  netMax: boolean;
+  blockMs: boolean;
+  /** For SetRateLimits. */
+  commandsPerSecond: boolean;
+  readsPerSecond: boolean;
+  /** For SetStockPolicy and DefineItem. */
+  safetyStock: boolean;
+  reorderPoint: boolean;
+  maximum: boolean;
+  fromLocationId: boolean;
+  leadDays: boolean;
+  lotRule: boolean;
+  standardCost: boolean;
+  phantom: boolean;
+  lotTracked: boolean;
+  /** For SetWorkCentre. */
+  secondsPerDay: boolean;
+  days: boolean;
+  /** For SetCalendar. */
+  holidays: boolean;
+}
+
+/** The settings that a command sets to zero, false or empty, which removes a limit. Protobuf does not distinguish those
+ * values from an omitted field. A command that has this message, even an empty one, keeps every other setting that is
+ * zero, false or empty in the request. At API level 5, an omitted message counts as an empty one. */
+export interface ClearedSettingsInput {
+  /** Resets every setting that the command omits, as below API level 5. */
+  all?: boolean;
+  /** For SetAccountAsset. */
+  allowed?: boolean;
+  creditLimit?: boolean;
+  /** For SetTradingLimits. */
+  orderMax?: boolean;
+  openMax?: boolean;
+  positionMax?: boolean;
+  /** For SetPriceBands. */
+  staticBand?: boolean;
+  dynamicBand?: boolean;
+  auctionSeconds?: boolean;
+  /** For SetAuctionRules. */
+  extensionSeconds?: boolean;
+  extensionsMax?: boolean;
+  randomEndSeconds?: boolean;
+  nearestLimit?: boolean;
+  /** For SetFeeTier. */
+  makerFee?: boolean;
+  takerFee?: boolean;
+  unitFees?: boolean;
+  /** For SetQuoteProtection. */
+  tradedMax?: boolean;
+  netMax?: boolean;
+  blockMs?: boolean;
+  /** For SetRateLimits. */
+  commandsPerSecond?: boolean;
+  readsPerSecond?: boolean;
+  /** For SetStockPolicy and DefineItem. */
+  safetyStock?: boolean;
+  reorderPoint?: boolean;
+  maximum?: boolean;
+  fromLocationId?: boolean;
+  leadDays?: boolean;
+  lotRule?: boolean;
+  standardCost?: boolean;
+  phantom?: boolean;
+  lotTracked?: boolean;
+  /** For SetWorkCentre. */
+  secondsPerDay?: boolean;
+  days?: boolean;
+  /** For SetCalendar. */
+  holidays?: boolean;
+}
+
 /** A permission: a role and the scope that it applies to. */
 export interface Right {
   role?: Role;
@@ -589,26 +823,30 @@ export interface SetRoleInput {
   granted?: boolean;
 }
 
-/** Replaces a principal's rate limits. They apply at once, also to open sessions. */
+/** Sets a principal's rate limits. They apply at once, also to open sessions. */
 export interface SetRateLimits {
   principal: string;
   limits?: RateLimits;
+  /** The settings to set to zero or to remove. It is never set in an event. */
+  clear?: ClearedSettings;
 }
 
-/** Replaces a principal's rate limits. They apply at once, also to open sessions. */
+/** Sets a principal's rate limits. They apply at once, also to open sessions. */
 export interface SetRateLimitsInput {
   principal?: string;
   limits?: RateLimitsInput;
+  /** The settings to set to zero or to remove. It is never set in an event. */
+  clear?: ClearedSettingsInput;
 }
 
-/** The rate limits of one principal. An omitted limit is that of the node's configuration, and 0 means no limit. */
+/** The rate limits of one principal. A limit that is not set is that of the node's configuration, and 0 means no limit. */
 export interface RateLimits {
   commandsPerSecond?: number;
   /** Other calls, and new streams, on each node. */
   readsPerSecond?: number;
 }
 
-/** The rate limits of one principal. An omitted limit is that of the node's configuration, and 0 means no limit. */
+/** The rate limits of one principal. A limit that is not set is that of the node's configuration, and 0 means no limit. */
 export interface RateLimitsInput {
   commandsPerSecond?: number;
   /** Other calls, and new streams, on each node. */
@@ -1097,8 +1335,8 @@ export interface ClosePeriodInput {
 }
 
 /** Marks an earlier transaction or transfer as a closing entry, or as an ordinary one. Income statements omit a closing
- * entry and its reversals, if it posts only to revenue, expense and equity accounts. The newest mark applies, and
- * overrides the metadata `entry`. A mark changes no balance, so the entry may be in a closed period. */
+ * entry and its reversals. The newest mark applies, and overrides the metadata `entry`. A mark changes no balance, so
+ * the entry may be in a closed period. */
 export interface MarkClosingEntry {
   /** The id of the transaction or transfer, which must be within the key window. A reversal has no mark of its own. */
   entryId: string;
@@ -1107,8 +1345,8 @@ export interface MarkClosingEntry {
 }
 
 /** Marks an earlier transaction or transfer as a closing entry, or as an ordinary one. Income statements omit a closing
- * entry and its reversals, if it posts only to revenue, expense and equity accounts. The newest mark applies, and
- * overrides the metadata `entry`. A mark changes no balance, so the entry may be in a closed period. */
+ * entry and its reversals. The newest mark applies, and overrides the metadata `entry`. A mark changes no balance, so
+ * the entry may be in a closed period. */
 export interface MarkClosingEntryInput {
   /** The id of the transaction or transfer, which must be within the key window. A reversal has no mark of its own. */
   entryId?: string;
@@ -1257,119 +1495,6 @@ export interface GatewaySessionUpdated {
   principalId: number;
   /** The owner after the command; 0 if there is none. */
   owner: bigint;
-}
-
-/** The position in the log at which a command was applied or a read was served. */
-export interface Position {
-  /** The Raft term of the log entry. */
-  term: bigint;
-  /** The index of the log entry. */
-  index: bigint;
-  /** The event sequence: the first event of a command, or the last event visible to a read. */
-  sequence: bigint;
-}
-
-/** An account's balance in one asset. */
-export interface Balance {
-  accountId: bigint;
-  assetId: number;
-  /** The settled balance. */
-  posted: bigint;
-  /** The amount reserved by open orders, pending transfers and work orders. */
-  reserved: bigint;
-  /** `posted` minus `reserved` and `blocked`. */
-  available: bigint;
-  /** The amount by which `available` may go below zero. */
-  creditLimit: bigint;
-  /** Whether the account may receive the asset. Applies only to restricted accounts. */
-  allowed: boolean;
-  /** For a plant's location: the quantity in expired or quarantined lots. */
-  blocked: bigint;
-  /** For a past balance: true if `blocked` is reported as 0 because finding it would read too much history. */
-  blockedUnknown: boolean;
-  /** The number of postings to this balance, including those of reservations. A transaction's condition can require it. */
-  version: bigint;
-  /** Set if the right to issue the asset was granted or withheld, as in SetAccountAsset. */
-  mayIssue?: boolean;
-  /** The highest balance that the account may reach. */
-  balanceMax?: bigint;
-  /** The amounts on the account's normal side, with those of incoming holds. Unset for a past balance. */
-  normal?: NormalBalance;
-}
-
-/** A balance on its account's normal side: debits minus credits for asset and expense accounts, and credits minus debits for
- * all others. */
-export interface NormalBalance {
-  assetId: number;
-  /** The settled amount. */
-  posted: bigint;
-  /** The amount that holds will add. */
-  pendingIn: bigint;
-  /** The amount that holds and other reservations will take. */
-  pendingOut: bigint;
-  /** `posted` minus `pending_out` and blocked stock. */
-  available: bigint;
-}
-
-/** One signed change to a balance, and the resulting balance. */
-export interface Posting {
-  accountId: bigint;
-  assetId: number;
-  /** The change to `posted`. The postings of one event sum to zero for each asset. */
-  amount: bigint;
-  /** The change to `reserved`. */
-  hold: bigint;
-  /** The settled balance after the posting. */
-  posted: bigint;
-  /** The reserved amount after the posting. */
-  reserved: bigint;
-  /** The posting's serial number within this balance. Numbers start at 1 and have no gaps, so a missing posting in a
-   * statement can be detected. */
-  number: bigint;
-}
-
-/** The consistency level of a read. */
-export interface Consistency {
-  /** The read sees every command that was acknowledged before the read was sent. This is the default. */
-  linearizable?: boolean;
-  /** The read waits until the node has applied the event with this sequence. */
-  atLeastSequence?: bigint;
-  /** The read is served immediately from the node's local state, which may be out of date. */
-  stale?: boolean;
-}
-
-/** The consistency level of a read. */
-export interface ConsistencyInput {
-  /** The read sees every command that was acknowledged before the read was sent. This is the default. */
-  linearizable?: boolean;
-  /** The read waits until the node has applied the event with this sequence. */
-  atLeastSequence?: bigint;
-  /** The read is served immediately from the node's local state, which may be out of date. */
-  stale?: boolean;
-}
-
-/** The price of a quantity of an item, in the item's currency. It can be the price of a pack, and it can be less than
- * the currency's smallest unit. In a currency with cents, 21.00 per reel of 5,000 is {amount: 2100, per_quantity: 5000},
- * and 0.0042 per piece is {millionths: 420000, per_quantity: 1}. */
-export interface ExactPrice {
-  /** The whole part of the price, in the currency's smallest unit. */
-  amount: bigint;
-  /** The rest of the price, in millionths of the currency's smallest unit: 0 to 999,999. */
-  millionths: number;
-  /** The quantity that the price is for, in the item's smallest unit. */
-  perQuantity: bigint;
-}
-
-/** The price of a quantity of an item, in the item's currency. It can be the price of a pack, and it can be less than
- * the currency's smallest unit. In a currency with cents, 21.00 per reel of 5,000 is {amount: 2100, per_quantity: 5000},
- * and 0.0042 per piece is {millionths: 420000, per_quantity: 1}. */
-export interface ExactPriceInput {
-  /** The whole part of the price, in the currency's smallest unit. */
-  amount?: bigint;
-  /** The rest of the price, in millionths of the currency's smallest unit: 0 to 999,999. */
-  millionths?: number;
-  /** The quantity that the price is for, in the item's smallest unit. */
-  perQuantity?: bigint;
 }
 
 /** Updates an item's details. Unset fields keep their values. A list that is set replaces the previous list. */
@@ -1551,8 +1676,10 @@ export interface SetStockPolicy {
   itemId: number;
   /** The location that the policy applies to; 0 for the whole plant. */
   locationId: bigint;
-  /** The new policy. Leave unset to remove the policy. */
+  /** The new policy. Leave unset, with `clear.all` at API level 5, to remove the policy. */
   policy?: StockPolicy;
+  /** The settings to set to zero or to remove. It is never set in an event. */
+  clear?: ClearedSettings;
 }
 
 /** Sets the stock policy for an item in a plant or in one of its locations. A plant's policy overrides the item's safety
@@ -1562,8 +1689,10 @@ export interface SetStockPolicyInput {
   itemId?: number | string;
   /** The location that the policy applies to; 0 for the whole plant. */
   locationId?: bigint | string;
-  /** The new policy. Leave unset to remove the policy. */
+  /** The new policy. Leave unset, with `clear.all` at API level 5, to remove the policy. */
   policy?: StockPolicyInput;
+  /** The settings to set to zero or to remove. It is never set in an event. */
+  clear?: ClearedSettingsInput;
 }
 
 /** The target stock levels for an item and its source of replenishment. */
@@ -1605,8 +1734,10 @@ export interface SetWorkCentre {
   plantId: number;
   /** The work centre's name, as used in operations. */
   workCentre: string;
-  /** The new capacity. If unset, the work centre uses the plant's working time. */
+  /** The new capacity. Leave unset, with `clear.all` at API level 5, to use the plant's working time. */
   capacity?: Capacity;
+  /** The settings to set to zero or to remove. It is never set in an event. */
+  clear?: ClearedSettings;
 }
 
 /** Sets a work centre's capacity. Up to 1,000 work centres per plant can have their own capacity. */
@@ -1614,8 +1745,10 @@ export interface SetWorkCentreInput {
   plantId?: number;
   /** The work centre's name, as used in operations. */
   workCentre?: string;
-  /** The new capacity. If unset, the work centre uses the plant's working time. */
+  /** The new capacity. Leave unset, with `clear.all` at API level 5, to use the plant's working time. */
   capacity?: CapacityInput;
+  /** The settings to set to zero or to remove. It is never set in an event. */
+  clear?: ClearedSettingsInput;
 }
 
 /** The working time of a work centre. For two machines, specify twice the time. */
@@ -1691,6 +1824,8 @@ export interface SetCalendar {
   holidays: number[];
   /** The working time per day. */
   secondsPerDay: number;
+  /** The settings to set to zero or to remove. It is never set in an event. */
+  clear?: ClearedSettings;
 }
 
 /** Sets a plant's working calendar. A plant without a calendar works every day. */
@@ -1702,6 +1837,8 @@ export interface SetCalendarInput {
   holidays?: ReadonlyArray<number>;
   /** The working time per day. */
   secondsPerDay?: number;
+  /** The settings to set to zero or to remove. It is never set in an event. */
+  clear?: ClearedSettingsInput;
 }
 
 /** Creates or redefines an item, which is the planning data of an asset. The currency and lot tracking cannot be changed
@@ -1727,6 +1864,8 @@ export interface DefineItem {
   /** Whether the item is a phantom, which is never stocked. A work order that needs a phantom requires the phantom's
    * components instead, and also yields the phantom's by-products. */
   phantom: boolean;
+  /** The settings to set to zero or to remove. It is never set in an event. */
+  clear?: ClearedSettings;
 }
 
 /** Creates or redefines an item, which is the planning data of an asset. The currency and lot tracking cannot be changed
@@ -1752,6 +1891,8 @@ export interface DefineItemInput {
   /** Whether the item is a phantom, which is never stocked. A work order that needs a phantom requires the phantom's
    * components instead, and also yields the phantom's by-products. */
   phantom?: boolean;
+  /** The settings to set to zero or to remove. It is never set in an event. */
+  clear?: ClearedSettingsInput;
 }
 
 /** The rule that determines order quantities from a requirement. */
@@ -1908,6 +2049,18 @@ export interface ReceiveStockInput {
   lot?: string;
 }
 
+/** A line of a customer order, or of another firmed plan. */
+export interface OrderLine {
+  planId: bigint;
+  lineId: number;
+}
+
+/** A line of a customer order, or of another firmed plan. */
+export interface OrderLineInput {
+  planId?: bigint;
+  lineId?: number;
+}
+
 /** Issues goods from a location to another account. */
 export interface IssueStock {
   locationId: bigint;
@@ -1916,6 +2069,9 @@ export interface IssueStock {
   toAccountId: bigint;
   /** The lot to issue from. If empty, the lots that expire first are used, then the oldest. */
   lot: string;
+  /** The demand line that the goods fill. If unset, they fill the receiver's customer orders and then the other firmed plans,
+   * earliest due day first. */
+  orderLine?: OrderLine;
 }
 
 /** Issues goods from a location to another account. */
@@ -1926,6 +2082,9 @@ export interface IssueStockInput {
   toAccountId?: bigint | string;
   /** The lot to issue from. If empty, the lots that expire first are used, then the oldest. */
   lot?: string;
+  /** The demand line that the goods fill. If unset, they fill the receiver's customer orders and then the other firmed plans,
+   * earliest due day first. */
+  orderLine?: OrderLineInput;
 }
 
 /** Posts a known stock difference. See CountStock for the effect on reserved goods. */
@@ -1937,6 +2096,8 @@ export interface AdjustStock {
   lot: string;
   /** The reason: 1 to 24 printable ASCII characters without spaces. */
   reason: string;
+  /** Rejects a lot-tracked item without `lot`. API level 5 always does. */
+  requireLot: boolean;
 }
 
 /** Posts a known stock difference. See CountStock for the effect on reserved goods. */
@@ -1948,6 +2109,8 @@ export interface AdjustStockInput {
   lot?: string;
   /** The reason: 1 to 24 printable ASCII characters without spaces. */
   reason?: string;
+  /** Rejects a lot-tracked item without `lot`. API level 5 always does. */
+  requireLot?: boolean;
 }
 
 /** Records a physical count and posts the difference, even if the missing goods are reserved. In that case work orders
@@ -1960,6 +2123,8 @@ export interface CountStock {
   counted: bigint;
   lot: string;
   reason: string;
+  /** Rejects a lot-tracked item without `lot`. API level 5 always does. */
+  requireLot: boolean;
 }
 
 /** Records a physical count and posts the difference, even if the missing goods are reserved. In that case work orders
@@ -1972,6 +2137,8 @@ export interface CountStockInput {
   counted?: bigint;
   lot?: string;
   reason?: string;
+  /** Rejects a lot-tracked item without `lot`. API level 5 always does. */
+  requireLot?: boolean;
 }
 
 /** Scraps goods. See CountStock for the effect on reserved goods. */
@@ -2074,12 +2241,18 @@ export interface ReleaseWorkOrderInput {
 export interface SetWorkOrder {
   workOrderId: bigint;
   change?: WorkOrderChange;
+  /** What happens to the issued materials that no finished unit has used, if the change ends the order. The default is
+   * REFUSE at API level 5, and SCRAP below it. */
+  unusedMaterials?: UnusedMaterials;
 }
 
 /** Starts, holds, resumes, closes or cancels a work order. */
 export interface SetWorkOrderInput {
   workOrderId?: bigint;
   change?: Short<WorkOrderChange, "WORK_ORDER_CHANGE_">;
+  /** What happens to the issued materials that no finished unit has used, if the change ends the order. The default is
+   * REFUSE at API level 5, and SCRAP below it. */
+  unusedMaterials?: Short<UnusedMaterials, "UNUSED_MATERIALS_">;
 }
 
 /** A quantity of a component that is issued to a work order or returned from it. */
@@ -2160,6 +2333,9 @@ export interface CompleteWorkOrder {
   loss: bigint;
   /** The lot number of the good units. If empty, lot-tracked goods are assigned a number. */
   lot: string;
+  /** What happens if the finished units require more material than has been issued, and the order does not backflush. The
+   * default is REFUSE at API level 5, and SKIP below it. */
+  missingIssues?: MissingIssues;
 }
 
 /** Reports completed products of a work order and receives them into stock. */
@@ -2172,6 +2348,9 @@ export interface CompleteWorkOrderInput {
   loss?: bigint;
   /** The lot number of the good units. If empty, lot-tracked goods are assigned a number. */
   lot?: string;
+  /** What happens if the finished units require more material than has been issued, and the order does not backflush. The
+   * default is REFUSE at API level 5, and SKIP below it. */
+  missingIssues?: Short<MissingIssues, "MISSING_ISSUES_">;
 }
 
 /** A work order. */
@@ -2237,6 +2416,12 @@ export interface StockMoved {
   /** The lot specified in the command, if any. */
   lot: string;
   reason: string;
+  /** The demand line that an issue named, if any. */
+  orderLine?: OrderLine;
+  /** For a cancellation: the event of the cancelled movement. The accounts are those of that movement, exchanged. */
+  cancelledSequence: bigint;
+  /** For a cancellation: the kind of the cancelled movement. */
+  cancelledKind?: StockMoveKind;
 }
 
 /** The lot movements of the preceding event, for lot-tracked assets. */
@@ -2567,6 +2752,11 @@ export interface ReceivePurchase {
   /** If set, the command also receives the goods into stock. Leave unset if the goods are already in the ledger because
    * they were bought on a market or received separately. */
   receipt?: PurchaseReceipt;
+  /** Without `receipt`: the event that brought the goods into stock. If unset, the newest unassigned receipts from the
+   * purchase's supplier are assigned to it, those without a price first. */
+  earlierReceiptSequence: bigint;
+  /** Rejects the command with RECEIPT_REQUIRED if that would be a choice among several receipts. API level 5 always does. */
+  refuseAmbiguous: boolean;
 }
 
 /** Records that goods of a planned purchase have arrived. The purchase ends when it is fully received, unless it is part
@@ -2577,6 +2767,11 @@ export interface ReceivePurchaseInput {
   /** If set, the command also receives the goods into stock. Leave unset if the goods are already in the ledger because
    * they were bought on a market or received separately. */
   receipt?: PurchaseReceiptInput;
+  /** Without `receipt`: the event that brought the goods into stock. If unset, the newest unassigned receipts from the
+   * purchase's supplier are assigned to it, those without a price first. */
+  earlierReceiptSequence?: bigint;
+  /** Rejects the command with RECEIPT_REQUIRED if that would be a choice among several receipts. API level 5 always does. */
+  refuseAmbiguous?: boolean;
 }
 
 /** Links a planned purchase to an order on a market. Every later trade of the order also counts as a receipt of the
@@ -2731,6 +2926,8 @@ export interface PurchasePlanned {
 export interface PurchaseReceived {
   purchase?: Purchase;
   quantity: bigint;
+  /** If the goods were already in stock: the events that brought them. 0 stands for receipts that are no longer kept apart. */
+  receiptSequences: bigint[];
 }
 
 /** A purchase was linked to an order on a market, or unlinked from it. */
@@ -3090,6 +3287,9 @@ export interface ReceiptTerms {
   /** For goods that a customer returns: the sequence of the event that delivered them. The goods are valued at the cost
    * of that delivery. */
   deliverySequence: bigint;
+  /** Whether a return reopens the demand lines that its delivery filled, so that the goods are delivered again. The default
+   * is true at API level 5, and false below it. */
+  reopenDemand?: boolean;
 }
 
 /** The additional terms of a receipt. */
@@ -3104,6 +3304,9 @@ export interface ReceiptTermsInput {
   /** For goods that a customer returns: the sequence of the event that delivered them. The goods are valued at the cost
    * of that delivery. */
   deliverySequence?: bigint;
+  /** Whether a return reopens the demand lines that its delivery filled, so that the goods are delivered again. The default
+   * is true at API level 5, and false below it. */
+  reopenDemand?: boolean;
 }
 
 /** Changes any fields of an existing item atomically. Unset fields keep their values. See DefineItem for their meaning. */
@@ -3243,6 +3446,66 @@ export interface RevalueStockInput {
   addedValue?: bigint;
   /** The reason: 1 to 24 printable ASCII characters without spaces. */
   reason?: string;
+}
+
+/** Cancels a receipt, an issue, an adjustment, a count, scrap, a move or a return to a supplier. It restores the quantity,
+ * lots, value, demand and purchase that the movement changed. If a later movement depends on it, the command is rejected
+ * with LATER_MOVEMENT_STANDS, and the rejection's figures name that movement. */
+export interface CancelMovement {
+  /** The sequence in the movement's result, or that of its StockMoved event. */
+  movementSequence: bigint;
+  /** The reason: 1 to 24 printable ASCII characters without spaces. */
+  reason: string;
+}
+
+/** Cancels a receipt, an issue, an adjustment, a count, scrap, a move or a return to a supplier. It restores the quantity,
+ * lots, value, demand and purchase that the movement changed. If a later movement depends on it, the command is rejected
+ * with LATER_MOVEMENT_STANDS, and the rejection's figures name that movement. */
+export interface CancelMovementInput {
+  /** The sequence in the movement's result, or that of its StockMoved event. */
+  movementSequence?: bigint;
+  /** The reason: 1 to 24 printable ASCII characters without spaces. */
+  reason?: string;
+}
+
+/** A receipt or a return of a purchase was cancelled. The preceding event moved the stock. */
+export interface PurchaseRestored {
+  purchase?: Purchase;
+}
+
+/** Replaces the price of received goods, such as with that of the supplier's invoice. The difference follows the goods into
+ * work orders, products and deliveries. Goods that have gone back to the supplier keep their price. The command can be
+ * repeated with another price. */
+export interface CorrectPrice {
+  /** The goods of one receipt: the sequence in its result. */
+  receiptSequence?: bigint;
+  /** The goods of all receipts of a purchase that is ordered and still open. */
+  purchaseId?: bigint;
+  price?: ExactPrice;
+  /** The reason, such as the invoice's number: 1 to 24 printable ASCII characters without spaces. */
+  reason: string;
+}
+
+/** Replaces the price of received goods, such as with that of the supplier's invoice. The difference follows the goods into
+ * work orders, products and deliveries. Goods that have gone back to the supplier keep their price. The command can be
+ * repeated with another price. */
+export interface CorrectPriceInput {
+  /** The goods of one receipt: the sequence in its result. */
+  receiptSequence?: bigint;
+  /** The goods of all receipts of a purchase that is ordered and still open. */
+  purchaseId?: bigint;
+  price?: ExactPriceInput;
+  /** The reason, such as the invoice's number: 1 to 24 printable ASCII characters without spaces. */
+  reason?: string;
+}
+
+/** The price of received goods was replaced. */
+export interface PriceCorrected {
+  plantId: number;
+  itemId: number;
+  /** The quantity that has the new price. */
+  quantity: bigint;
+  correction?: CorrectPrice;
 }
 
 /** Sets the value of the stock that a plant held when the cluster was upgraded to feature level 3. The upgrade valued
@@ -3441,8 +3704,8 @@ export interface QuotesSet {
 }
 
 /** Limits how much of an asset an account's quotes may trade within a window. The fill that reaches a limit stands. All
- * quotes of the account are then cancelled before the next fill, and new ones are rejected with QUOTING_BLOCKED. Without
- * either limit, the command removes the protection. */
+ * quotes of the account are then cancelled before the next fill, and new ones are rejected with QUOTING_BLOCKED. Clearing
+ * both limits removes the protection. */
 export interface SetQuoteProtection {
   accountId: bigint;
   /** A fill counts with its quantity where this is the base asset, and with its notional where this is the quote asset. */
@@ -3456,11 +3719,13 @@ export interface SetQuoteProtection {
   /** The time for which new quotes are then rejected, up to 86,400,000. With 0, only `MassQuote.reset_protection` ends the
    * block. */
   blockMs: number;
+  /** The settings to set to zero or to remove. It is never set in an event. */
+  clear?: ClearedSettings;
 }
 
 /** Limits how much of an asset an account's quotes may trade within a window. The fill that reaches a limit stands. All
- * quotes of the account are then cancelled before the next fill, and new ones are rejected with QUOTING_BLOCKED. Without
- * either limit, the command removes the protection. */
+ * quotes of the account are then cancelled before the next fill, and new ones are rejected with QUOTING_BLOCKED. Clearing
+ * both limits removes the protection. */
 export interface SetQuoteProtectionInput {
   accountId?: bigint | string;
   /** A fill counts with its quantity where this is the base asset, and with its notional where this is the quote asset. */
@@ -3474,6 +3739,8 @@ export interface SetQuoteProtectionInput {
   /** The time for which new quotes are then rejected, up to 86,400,000. With 0, only `MassQuote.reset_protection` ends the
    * block. */
   blockMs?: number;
+  /** The settings to set to zero or to remove. It is never set in an event. */
+  clear?: ClearedSettingsInput;
 }
 
 /** A fill reached a limit of an account's protection. The cancellations of the account's quotes follow. */
@@ -3557,12 +3824,14 @@ export interface RejectionFigures {
   unknownName: string;
   /** The account that has to confirm the trade report. */
   waitingForAccountId: bigint;
-  /** The event that cancelled the trade. */
+  /** The event that cancelled the trade or the stock movement. */
   cancelledAtSequence: bigint;
   /** The correction that replaced the trade. */
   replacedByTradeId: bigint;
   /** True if the caller may not read the account that the rejection concerns. No other field is set then. */
   hidden: boolean;
+  /** The later movement that prevents a cancellation. */
+  laterMovementSequence: bigint;
 }
 
 /** Fee rates, in hundredths of a basis point (10^-6) of the notional. */
@@ -3655,10 +3924,12 @@ export interface SetFeeTier {
   tier: string;
   /** The market to which the rates apply; 0 means every market for which the tier has no rates of its own. */
   marketId: number;
-  /** The new rates. Leave unset to remove them. */
+  /** The new rates. Leave unset, with `clear.all` at API level 5, to remove them. */
   rates?: FeeRates;
-  /** The fees per unit that replace the market's. They require `rates` and `market_id`. Without them, the tier has none. */
+  /** The fees per unit that replace the market's. They require `rates` and `market_id`. */
   unitFees?: UnitFees;
+  /** The settings to set to zero or to remove. It is never set in an event. */
+  clear?: ClearedSettings;
 }
 
 /** Sets or removes the rates of a fee tier. They apply to the orders that the tier's accounts enter from now on. */
@@ -3667,10 +3938,12 @@ export interface SetFeeTierInput {
   tier?: string;
   /** The market to which the rates apply; 0 means every market for which the tier has no rates of its own. */
   marketId?: number | string;
-  /** The new rates. Leave unset to remove them. */
+  /** The new rates. Leave unset, with `clear.all` at API level 5, to remove them. */
   rates?: FeeRatesInput;
-  /** The fees per unit that replace the market's. They require `rates` and `market_id`. Without them, the tier has none. */
+  /** The fees per unit that replace the market's. They require `rates` and `market_id`. */
   unitFees?: UnitFeesInput;
+  /** The settings to set to zero or to remove. It is never set in an event. */
+  clear?: ClearedSettingsInput;
 }
 
 /** Assigns an account to a fee tier. */
@@ -3736,21 +4009,27 @@ export interface SetReferencePriceInput {
 /** Sets how a market's auctions end. */
 export interface SetAuctionRules {
   marketId: number;
-  /** The new rules. Leave unset to restore the defaults: up to three extensions, and no random end. */
+  /** The new rules. Leave unset, with `clear.all` at API level 5, to restore the defaults: up to three extensions, and no
+   * random end. */
   rules?: AuctionRules;
   /** A secret random number from which the random delay of each auction's end is derived. Required if
    * `random_end_seconds` is set. Always 0 in events. */
   seed: bigint;
+  /** The settings to set to zero or to remove. It is never set in an event. */
+  clear?: ClearedSettings;
 }
 
 /** Sets how a market's auctions end. */
 export interface SetAuctionRulesInput {
   marketId?: number | string;
-  /** The new rules. Leave unset to restore the defaults: up to three extensions, and no random end. */
+  /** The new rules. Leave unset, with `clear.all` at API level 5, to restore the defaults: up to three extensions, and no
+   * random end. */
   rules?: AuctionRulesInput;
   /** A secret random number from which the random delay of each auction's end is derived. Required if
    * `random_end_seconds` is set. Always 0 in events. */
   seed?: bigint;
+  /** The settings to set to zero or to remove. It is never set in an event. */
+  clear?: ClearedSettingsInput;
 }
 
 export interface AuctionRules {
@@ -4334,6 +4613,8 @@ export interface Command {
   setQuoteProtection?: SetQuoteProtection;
   setRateLimits?: SetRateLimits;
   markClosingEntry?: MarkClosingEntry;
+  cancelMovement?: CancelMovement;
+  correctPrice?: CorrectPrice;
 }
 
 /** A command and its idempotency key. */
@@ -4454,6 +4735,8 @@ export interface CommandInput {
   setQuoteProtection?: SetQuoteProtectionInput;
   setRateLimits?: SetRateLimitsInput;
   markClosingEntry?: MarkClosingEntryInput;
+  cancelMovement?: CancelMovementInput;
+  correctPrice?: CorrectPriceInput;
 }
 
 /** Sets the key window: the minimum time for which the ledger remembers a command's id. An id is forgotten only after
@@ -4536,40 +4819,6 @@ export interface SetAccountStateInput {
   state?: Short<AccountState, "ACCOUNT_STATE_">;
   /** Lifts the freeze that `state` names, and keeps a freeze of the other side. It is never set in an event. */
   lift?: boolean;
-}
-
-/** The settings that a command sets to zero or false, which removes a limit. Protobuf does not distinguish those values
- * from an omitted field. A command that has this message, even an empty one, keeps every other setting that is zero or
- * false in the request. At API level 5, an omitted message counts as an empty one. */
-export interface ClearedSettings {
-  /** For SetAccountAsset. */
-  allowed: boolean;
-  creditLimit: boolean;
-  /** For SetTradingLimits. */
-  orderMax: boolean;
-  openMax: boolean;
-  positionMax: boolean;
-  /** For SetPriceBands. */
-  staticBand: boolean;
-  dynamicBand: boolean;
-  auctionSeconds: boolean;
-}
-
-/** The settings that a command sets to zero or false, which removes a limit. Protobuf does not distinguish those values
- * from an omitted field. A command that has this message, even an empty one, keeps every other setting that is zero or
- * false in the request. At API level 5, an omitted message counts as an empty one. */
-export interface ClearedSettingsInput {
-  /** For SetAccountAsset. */
-  allowed?: boolean;
-  creditLimit?: boolean;
-  /** For SetTradingLimits. */
-  orderMax?: boolean;
-  openMax?: boolean;
-  positionMax?: boolean;
-  /** For SetPriceBands. */
-  staticBand?: boolean;
-  dynamicBand?: boolean;
-  auctionSeconds?: boolean;
 }
 
 /** Sets an account's credit limit for one asset, and whether the account may receive the asset. At API level 5, an
@@ -4725,7 +4974,7 @@ export interface SetMarketScheduleInput {
 }
 
 /** Replaces a market's calendar and schedule. The market moves to its scheduled phase now, unless it is suspended or was
- * halted manually. Without `calendar` and `changes`, the command removes both. */
+ * halted manually. Without `calendar` and `changes`, the command removes both, which requires `clear.all` at API level 5. */
 export interface SetTradingHours {
   marketId: number;
   /** A fixed schedule of up to 4,096 phase changes, in strictly ascending order of time. The last change that is not in
@@ -4733,10 +4982,12 @@ export interface SetTradingHours {
   changes: PhaseChange[];
   /** The trading hours. They also define the trading day of the market's statistics. */
   calendar?: TradingCalendar;
+  /** The settings to set to zero or to remove. It is never set in an event. */
+  clear?: ClearedSettings;
 }
 
 /** Replaces a market's calendar and schedule. The market moves to its scheduled phase now, unless it is suspended or was
- * halted manually. Without `calendar` and `changes`, the command removes both. */
+ * halted manually. Without `calendar` and `changes`, the command removes both, which requires `clear.all` at API level 5. */
 export interface SetTradingHoursInput {
   marketId?: number | string;
   /** A fixed schedule of up to 4,096 phase changes, in strictly ascending order of time. The last change that is not in
@@ -4744,6 +4995,8 @@ export interface SetTradingHoursInput {
   changes?: ReadonlyArray<PhaseChangeInput>;
   /** The trading hours. They also define the trading day of the market's statistics. */
   calendar?: TradingCalendarInput;
+  /** The settings to set to zero or to remove. It is never set in an event. */
+  clear?: ClearedSettingsInput;
 }
 
 export interface PhaseChange {
@@ -5560,6 +5813,8 @@ export interface Event {
   quoteProtectionTriggered?: QuoteProtectionTriggered;
   rateLimitsSet?: SetRateLimits;
   closingEntryMarked?: ClosingEntryMarked;
+  purchaseRestored?: PurchaseRestored;
+  priceCorrected?: PriceCorrected;
 }
 
 /** A transfer settled or, if it is pending, reserved its amount. */
@@ -6881,8 +7136,8 @@ export interface Repair {
 
 /** Replication metrics of the responding node since it started. */
 export interface Figures {
-  /** The number of periods without a leader. These are leader changes, and gaps in contact longer than the leader's
-   * lease. */
+  /** The number of periods without a leader. These are leader changes, and gaps in contact longer than the maximum
+   * election timeout. */
   leaderlessCount: bigint;
   leaderlessLastMs: bigint;
   leaderlessTotalMs: bigint;
@@ -8780,6 +9035,8 @@ export interface StockLevel {
   maximum: bigint;
   /** The quantity to order, as in KeptStock. Only ListReorder sets it. */
   toReplenish: bigint;
+  /** The part of `on_order` that does not count, because it arrives after the item's lead time. Only ListReorder sets it. */
+  lateOnOrder: bigint;
 }
 
 /** One location's stock of an item. */
@@ -9047,6 +9304,8 @@ export interface ListReorderRequestInput {
   plantId?: number;
   page?: PageInput;
   consistency?: ConsistencyInput;
+  /** Whether to count the orders that arrive after the lead time too. Below API level 5, they always count. */
+  countLateOrders?: boolean;
 }
 
 export interface ListReorderResponse {
@@ -9062,6 +9321,8 @@ export interface ListStockPoliciesRequestInput {
   toReplenish?: boolean;
   page?: PageInput;
   consistency?: ConsistencyInput;
+  /** Whether to count the orders that arrive after the lead time too. Below API level 5, they always count. */
+  countLateOrders?: boolean;
 }
 
 export interface ListStockPoliciesResponse {
@@ -9084,6 +9345,8 @@ export interface KeptStock {
    * safety stock. It then fills the stock to the maximum, rounded down to the order multiple. But it always raises the
    * stock above the reorder point and to the safety stock, and is rounded up to the minimum order and the multiple. */
   toReplenish: bigint;
+  /** The part of `on_order` that arrives after the lead time, and that `to_replenish` therefore does not count. */
+  lateOnOrder: bigint;
 }
 
 export interface ListLotsRequestInput {
