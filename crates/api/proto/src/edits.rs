@@ -17,6 +17,7 @@ impl pb::Item {
             currency_asset_id: self.currency_asset_id,
             lot_tracked: self.lot_tracked,
             phantom: self.phantom,
+            #[cfg(feature = "api-5")]
             clear: None,
         }
     }

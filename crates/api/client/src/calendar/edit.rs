@@ -151,6 +151,7 @@ impl HoursBasis {
             market_id: self.market_id,
             changes,
             calendar: Some(with_dates(calendar, &edited)),
+            #[cfg(feature = "api-5")]
             clear: None,
         })
     }
@@ -182,6 +183,7 @@ impl HoursBasis {
                 market_id: self.market_id,
                 changes: Vec::new(),
                 calendar: Some(calendar),
+                #[cfg(feature = "api-5")]
                 clear: None,
             };
             return Ok(api::command::Body::SetTradingHours(Box::new(set)));
