@@ -70,7 +70,7 @@ class Record:
 
     @property
     def is_correction(self) -> bool:
-        return bool(self.all("tradeCancelled") and self.all("tradeSettled") or self.all("priceCorrected"))
+        return bool((self.all("tradeCancelled") and self.all("tradeSettled")) or self.all("priceCorrected"))
 
     @property
     def is_undo(self) -> bool:

@@ -95,7 +95,9 @@ class Stock:
         usable = [lot for lot in self.lots(move.sender, move.lot.item) if not self.is_blocked(lot)]
         # A write-off is always posted, and makes nothing available.
         is_forced = event.kind in WRITE_OFFS and not usable
-        may_be_blocked = event.kind in ("RETURN", "CANCELLATION", "completionUndone") or (named and event.kind in MAY_NAME_BLOCKED_LOT)
+        may_be_blocked = event.kind in ("RETURN", "CANCELLATION", "completionUndone") or (
+            named and event.kind in MAY_NAME_BLOCKED_LOT
+        )
         require(is_forced or may_be_blocked or not self.is_blocked(move.lot), "blocked units stay in their location", move)
         if not named and not record.is_undo:
             require(all(self.expiry[move.lot] <= self.expiry[lot] for lot in usable), "first expired, first out", move)

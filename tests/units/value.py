@@ -98,7 +98,9 @@ class Value:
         # A corrected price follows the value, under the causes of the later movements.
         for change in changes:
             if change.cause in BOUNDARY and not (record.is_correction and change.quantity == 0):
-                require(record.all(*BOUNDARY[change.cause], "CANCELLATION"), "value enters and leaves only with its cause", change)
+                require(
+                    record.all(*BOUNDARY[change.cause], "CANCELLATION"), "value enters and leaves only with its cause", change
+                )
 
     def check_prices(self, record: Record, changes: list[Change]) -> None:
         expected = {}
