@@ -144,14 +144,17 @@ impl Transcript {
             self.move_horizon(line == "archive");
             return Ok(());
         }
+        // A leader proposes lapses and stalls only from feature level 5, because earlier releases cannot decode them.
+        let is_older_leader = self.refuses_newer_commands && self.bench.ledger.feature_level() < 5;
         let commands = match line.split_once(' ') {
             _ if line == "again" => self.last.clone(),
+            Some(("lapse", _)) if is_older_leader => return Err("this feature level has no lapses".to_owned()),
             Some(("lapse", lease)) => {
                 self.bench.lapses.push(parse::lapse(lease, &mut self.names, START)?);
                 Vec::new()
             }
             Some((verb @ ("wait" | "stall"), time)) => {
-                self.bench.follows_stall = verb == "stall";
+                self.bench.follows_stall = verb == "stall" && !is_older_leader;
                 self.now.0 += parse::seconds(time)?;
                 Vec::new()
             }
