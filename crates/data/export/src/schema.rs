@@ -307,7 +307,7 @@ const LOT_MOVEMENTS: Definition = table! {
     asset: Text = "Its code.",
     lot: Text = "The lot or serial number.",
     quantity: Decimal = "The quantity moved.",
-    merged_into: Text null = "Below feature level 4: the lot under which the receiver stored the units, if it had too many.",
+    merged_into: Text null = "Below feature level 4, an account with too many lots merged the units into another lot. This is that lot.",
 };
 
 const VALUE_POSTINGS: Definition = table! {
@@ -325,22 +325,22 @@ const VALUE_POSTINGS: Definition = table! {
     cause: Text = "The API's `StockCause`, such as `supplied` or `consumed`.",
     work_order_id: Integer null = "The work order that caused the change.",
     effective_date: Date = "The date on which the posting counts in reports.",
-    command_sequence: Integer = "The `sequence` of the command's first event. Its movements are between that and this row.",
+    command_sequence: Integer = "The `sequence` of the command's first event. Its movements have sequences from this one up to the row's own.",
 };
 
 const MARKET_TERMS: Definition = table! {
     "market_terms" "One row each time a market is created (`market_created`) or amended (`market_amended`), or a fee tier's \
-    rates are set (`fee_tier_set`). A column that the event does not set is null. A tier's row without rates removes them."
+    rates are set (`fee_tier_set`). A column that the event does not set is null. If a tier's row has no rates, the tier's rates were removed."
     market_id: Integer null = "The market. Null for a tier's rates in all markets.",
     market: Text null = "Its symbol.",
     fee_tier: Text null = "The tier that the fees apply to.",
-    price_decimals: Integer null = "The decimal places that prices have beyond those of the quote asset.",
+    price_decimals: Integer null = "How many more decimal places a price has than the quote asset.",
     tick: Decimal null = "The tick size.",
     lot_size: Decimal null = "The lot size.",
     maker_rate: Decimal null = "The maker's fee as a fraction of the notional. A rebate is negative.",
-    taker_rate: Decimal null = "The taker's.",
-    maker_fee_per_million: Decimal null = "The maker's fee for a million whole units, which is exact where that of one is not.",
-    taker_fee_per_million: Decimal null = "The taker's.",
+    taker_rate: Decimal null = "The taker's fee as a fraction of the notional.",
+    maker_fee_per_million: Decimal null = "The maker's fee for a million whole units. The fee for one unit could need more than 12 decimal places.",
+    taker_fee_per_million: Decimal null = "The taker's fee for a million whole units.",
     minimum_fee: Decimal null = "The lowest fee of an order that has a fill; 0 for none.",
     maximum_fee: Decimal null = "The highest fee of an order; 0 for none.",
 };
@@ -350,7 +350,7 @@ const ACCOUNT_GROUPS: Definition = table! {
     tier (`fee_tier_assigned`)."
     account_id: AccountId = "The account.",
     account: Text null = "Its name.",
-    group_name: Text null = "The group or the tier. Null if the account leaves it.",
+    group_name: Text null = "The group or the tier. Null if the account leaves its group or tier.",
 };
 
 const ACCOUNT_TERMS: Definition = table! {
