@@ -2,17 +2,19 @@
 //! state that a random sequence has left, so any of their steps may be rejected.
 
 use counterfoil_core::command::{
-    AccountRef, AmendOrder, Body, CancelOrder, CreateAccount, CreateMarket, EnterOrder, Leg, NewOrder, OrderRef,
-    OrderTerm, Pricing, Receipt, ReceiptTerms, ReceiveGoods, ReceiveStock, ReverseTransfer, SetAccountState,
-    Transaction, Transfer, TransferMode,
+    AccountRef, AmendMarket, AmendOrder, Body, CancelMovement, CancelOrder, CreateAccount, CreateMarket, EnterOrder,
+    Leg, MassQuote, NewOrder, OrderRef, OrderTerm, Pricing, Quote, QuoteSide, Receipt, ReceiptTerms, ReceiveGoods,
+    ReceiveStock, ReplaceOrder, ReverseTransfer, SetAccountState, SetQuoteProtection, Transaction, Transfer,
+    TransferMode, UnitFees,
 };
 use counterfoil_core::types::{
-    AccountId, AccountState, Amount, Code, CommandId, MarketId, OwnerId, Price, Quantity, Sequence, Side,
+    AccountId, AccountState, Amount, Code, CommandId, MarketId, OwnerId, Price, Quantity, SelfTradePrevention,
+    Sequence, Side,
 };
 use counterfoil_rng::Rng;
 
 use crate::session::Session;
-use crate::swarm::{BANK, USD};
+use crate::swarm::{BANK, FIRST_TRADER, USD};
 
 /// A market and an account that the generator does not use.
 const FINE_MARKET: MarketId = MarketId(500);
@@ -26,20 +28,17 @@ impl Session {
             0 => self.amend_protected_stop(),
             1 => self.close_payee(),
             2 => self.reverse_returned_goods(),
+            _ if self.fold.level < 5 => {}
+            3 => self.quote_while_blocked(),
+            4 => self.enlarge_after_new_maximum_fee(),
+            5 => self.cancel_receipt_twice(),
             _ => {}
         }
     }
 
     /// Amends a stop beyond its protection, then from a client without fine prices, and cancels it from a fenced gateway.
     fn amend_protected_stop(&mut self) {
-        self.send(Body::CreateMarket(CreateMarket {
-            market: FINE_MARKET,
-            symbol: Code::new("FINE").expect("a code"),
-            tick: Price(10),
-            lot: Quantity(1),
-            price_decimals: 1,
-            ..self.generator.swarm.markets[0].clone()
-        }));
+        self.create_fine_market();
         let limit = NewOrder::limit(BANK, FINE_MARKET, Side::Buy, Quantity(1), Price(0));
         let order = NewOrder { pricing: Pricing::MarketToPrice(Price(0)), ..limit };
         let terms = vec![OrderTerm::Stop(Price(100)), OrderTerm::Protection(100_000)];
@@ -85,6 +84,79 @@ impl Session {
         self.send(Body::ReceiveGoods(Box::new(ReceiveGoods { receipt, terms, older_form: false })));
         let transfer = Transfer { debit: BANK, credit: location, ..sale };
         self.send(Body::ReverseTransfer(Box::new(ReverseTransfer { original, transfer })));
+    }
+
+    /// Quotes again after a fill has triggered the quote protection.
+    fn quote_while_blocked(&mut self) {
+        self.create_fine_market();
+        let (account, asset) = (BANK, self.generator.swarm.markets[0].base);
+        let protection = SetQuoteProtection {
+            account,
+            asset,
+            window_ms: 1_000,
+            traded_max: Amount(1),
+            net_max: Amount(0),
+            block_ms: 0,
+        };
+        self.send(Body::SetQuoteProtection(Box::new(protection)));
+        let bid = Some(QuoteSide { price: Price(100), quantity: Quantity(3) });
+        let quote = Body::MassQuote(Box::new(MassQuote {
+            account,
+            quotes: vec![Quote { market: FINE_MARKET, bid, ask: None }],
+            post_only: false,
+            self_trade_prevention: SelfTradePrevention::CancelNewest,
+            cancel_others: false,
+            reset_protection: false,
+            session: None,
+            lease: None,
+            deadline: None,
+        }));
+        self.send(quote.clone());
+        self.sell_two_units();
+        self.send(quote);
+    }
+
+    /// Enlarges a partly filled order after its market has got a maximum fee.
+    fn enlarge_after_new_maximum_fee(&mut self) {
+        self.create_fine_market();
+        let buy = NewOrder::limit(BANK, FINE_MARKET, Side::Buy, Quantity(3), Price(100));
+        let order = OrderRef::ClientOrderId(self.send(Body::NewOrder(buy)));
+        self.sell_two_units();
+        let unit_fees = Some(UnitFees { maximum: Amount(5), ..UnitFees::default() });
+        self.send(Body::AmendMarket(Box::new(AmendMarket {
+            market: FINE_MARKET,
+            unit_fees,
+            ..AmendMarket::default()
+        })));
+        self.send(Body::from(ReplaceOrder { account: BANK, order, quantity: Quantity(4), price: None }));
+    }
+
+    /// Receives a unit into a plant, and cancels the receipt twice.
+    fn cancel_receipt_twice(&mut self) {
+        let production = &self.fold.production;
+        let Some(&location) = production.plants.values().find_map(|plant| plant.locations.first()) else { return };
+        let Some(&asset) = production.items.keys().next() else { return };
+        let movement = Sequence(self.fold.sequence + 1);
+        self.send(Body::from(ReceiveStock { location, asset, quantity: Quantity(1), from: BANK, lot: None }));
+        let cancel = Body::CancelMovement(CancelMovement { movement, reason: Code::new("TYPO").expect("a code") });
+        self.send(cancel.clone());
+        self.send(cancel);
+    }
+
+    fn create_fine_market(&mut self) {
+        self.send(Body::CreateMarket(CreateMarket {
+            market: FINE_MARKET,
+            symbol: Code::new("FINE").expect("a code"),
+            tick: Price(10),
+            lot: Quantity(1),
+            price_decimals: 1,
+            ..self.generator.swarm.markets[0].clone()
+        }));
+    }
+
+    fn sell_two_units(&mut self) {
+        let sell = NewOrder::limit(AccountId(FIRST_TRADER), FINE_MARKET, Side::Sell, Quantity(2), Price(100));
+        self.send(Body::NewOrder(sell));
     }
 
     fn send(&mut self, body: Body) -> CommandId {
