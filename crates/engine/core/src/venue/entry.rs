@@ -285,7 +285,9 @@ pub(super) fn check_terms(
     }
     let notional = match (order.pricing, order.side) {
         (Pricing::Limit(price) | Pricing::MarketToPrice(price), _) => {
-            if price.0 == 0 || !price.0.is_multiple_of(market.tick.0) {
+            // A protected stop may keep a worst price from an earlier tick size.
+            let is_kept = || before.is_some_and(|it| it.pricing == order.pricing) && ledger.has(Rule::NarrowGuards);
+            if price.0 == 0 || !(price.0.is_multiple_of(market.tick.0) || is_kept()) {
                 return Err(ledger.venue.price_not_on_tick(market, price, cx));
             }
             if !entry.is_worth_a_unit(order, price, stop_value) {

@@ -38,13 +38,19 @@ impl<P: VenueHooks> LedgerOf<P> {
         let old = self.venue.orders.entries[slot].order;
         let market = self.venue.open_market(old.market)?;
         self.venue.check_price_is_understood(market, amend.price.or(amend.stop), cx)?;
-        let protected = || self.venue.amended_worst_price(&self.venue.markets[market], &old, amend.stop);
-        let pricing = amend.price.or_else(protected).map_or(old.pricing, |price| old.pricing.at(price));
         let quantity = match amend.quantity {
             Some(total) => self.as_executed(&old, total),
             None => Quantity(old.filled.0 + old.open.0),
         };
-        let mut new = Order { quantity, pricing, open: Quantity(quantity.0.saturating_sub(old.filled.0)), ..old };
+        let open = Quantity(quantity.0.saturating_sub(old.filled.0));
+        // Rounding a protected stop's worst price to a new tick could increase the order, which a reduction must not do.
+        let keeps_price = amend.stop.is_none() && open <= old.open && self.has(Rule::NarrowGuards);
+        let price = match amend.price {
+            None if !keeps_price => self.venue.amended_worst_price(&self.venue.markets[market], &old, amend.stop),
+            stated => stated,
+        };
+        let pricing = price.map_or(old.pricing, |price| old.pricing.at(price));
+        let mut new = Order { quantity, pricing, open, ..old };
         self.check_new_terms(market, slot, &new, amend.stop, cx)?;
         if let Some(price) = amend.price.filter(|_| !self.venue.terms.protections.is_empty()) {
             self.venue.check_protection(market, &old, price, amend.stop)?;

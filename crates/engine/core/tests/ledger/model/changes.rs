@@ -23,6 +23,7 @@ impl Model {
         let protected =
             replace.stop.zip(old.terms.protection).map(|(stop, rate)| self.protected_price(&old.new, stop, rate));
         let on_tick = old.limit().filter(|_| old.terms.waits() && old.terms.protection.is_some());
+        let on_tick = on_tick.filter(|_| self.level < 5 || order.open > old.open);
         let on_tick = on_tick.map(|worst| self.protected_price(&old.new, worst, 0));
         if let Some(price) = replace.price.or(protected).or(on_tick) {
             order.new.pricing = match order.new.pricing {

@@ -189,7 +189,8 @@ impl Model {
         }
         let mut valued = pricing;
         if let Some(price) = pricing.limit() {
-            if !price.0.is_multiple_of(market.tick.0) {
+            let is_unchanged = self.level >= 5 && old.is_some_and(|old| old.1 == pricing);
+            if !price.0.is_multiple_of(market.tick.0) && !is_unchanged {
                 rejections.push(Rejection::PriceNotOnTick);
             }
             // A market sell is valued at the price that it can expect.
