@@ -24,7 +24,7 @@ fn sender_of(receipt: &Layer, item: AssetId, cx: &Context<'_>) -> Option<Account
 
 impl<P: PlantsHooks> LedgerOf<P> {
     /// Returns the receipt that the command names. Otherwise returns the newest receipts from the purchase's supplier, and
-    /// those without a price first.
+    /// those without a price first. A receipt whose sender is unknown may be the supplier's, so choosing it is a guess.
     pub(super) fn receipts_to_assign(
         &self,
         purchase: &Purchase,
@@ -43,15 +43,20 @@ impl<P: PlantsHooks> LedgerOf<P> {
             return if units(&own) < quantity { refusal(Rejection::UnknownMovement, &own) } else { Ok(vec![named]) };
         }
         let supplier = self.purchase_terms(purchase.id).map(|terms| terms.supplier);
-        let may_be_own = |receipt: &Layer| {
-            supplier.is_none_or(|supplier| sender_of(receipt, purchase.item, cx).is_none_or(|it| it == supplier))
+        let mut has_unknown_sender = false;
+        let mut may_be_own = |receipt: &Layer| {
+            let Some(supplier) = supplier else { return true };
+            let sender = sender_of(receipt, purchase.item, cx);
+            has_unknown_sender |= sender.is_none();
+            sender.is_none_or(|it| it == supplier)
         };
         let (mut found, priced): (Vec<_>, Vec<_>) = unassigned.partition(|it| it.kind == LayerKind::Unpriced);
-        found.retain(may_be_own);
+        found.retain(&mut may_be_own);
         if units(&found) < quantity {
             found.extend(priced.into_iter().filter(may_be_own));
         }
-        let is_certain = !found.iter().any(Layer::is_merged)
+        let is_certain = !has_unknown_sender
+            && !found.iter().any(Layer::is_merged)
             && (units(&found) == quantity || units(&found) > quantity && found.len() == 1);
         if receive.refuse_ambiguous && !is_certain {
             return refusal(Rejection::ReceiptRequired, &found);

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use counterfoil_core::archive::{AcceptedLoss, ArchiveStep, EventRange, Horizons, Timeline, Volume};
-use counterfoil_core::command::{Body, Command, CommandKey, Proposal, SetKeyWindow};
+use counterfoil_core::command::{Body, Command, CommandKey, Proposal, Receipt, ReceivePurchase, SetKeyWindow};
 use counterfoil_core::event::{EventBody, Outcome, Record};
 use counterfoil_core::rules::{ACCEPTED_LOSS_SINCE, ARCHIVE_SINCE, LEVEL_NEWEST};
 use counterfoil_core::types::{CommandId, PrincipalId, Sequence, StockCause, Timestamp};
@@ -188,8 +188,25 @@ fn late_cost(record: &Record) -> Option<(Vec<&EventBody>, i128)> {
     is_late.then(|| (events.collect(), supplied.map(|it| it.change.value).sum()))
 }
 
+/// Returns whether a record has the result that a purchase must get if it names no receipt, and the sender of one is archived. A command
+/// that refuses ambiguity is rejected. Any other command is assigned the archived receipt, as it is below feature level 5.
+fn follows_unknown_sender(record: &Record, commands: &[Command], horizon: Sequence) -> bool {
+    let command = commands.iter().find(|it| record.origin.is_some_and(|origin| origin.key.id == it.id));
+    let Some(Body::ReceiveGoods(goods)) = command.map(|it| &it.body) else { return false };
+    let Receipt::Purchase(receive @ ReceivePurchase { receipt: None, earlier_receipt: None, .. }) = &goods.receipt
+    else {
+        return false;
+    };
+    match &record.events[0].body {
+        EventBody::PurchaseReceived(it) => {
+            !receive.refuse_ambiguous && it.receipts.iter().flatten().any(|event| *event <= horizon)
+        }
+        other => receive.refuse_ambiguous && other.rejection() == Some(Rejection::ReceiptRequired),
+    }
+}
+
 /// Without a key window, archiving changes no result until a command corrects an event that it names, apart from where the late price of an
-/// archived receipt goes.
+/// archived receipt goes, and whether a purchase can leave such a receipt unnamed.
 #[test]
 fn archiving_changes_no_retry_and_no_reversal() {
     let mut archived_originals = 0;
@@ -206,13 +223,18 @@ fn archiving_changes_no_retry_and_no_reversal() {
             let (archive, attached) = (any_step(rng, &with), with.records_to_attach(&proposal.commands));
             archived_originals += attached.iter().filter(|it| it.sequence <= with.ledger.horizons().records).count();
             let expected = without.apply(stamp, proposal.clone());
+            let commands = proposal.commands.clone();
             assert_eq!(with.apply(stamp, Proposal { archive, attached, ..proposal }), expected, "seed {seed}");
             with.history.prune(with.ledger.horizons());
             let [ours, theirs] = [&with, &without].map(|bench| &bench.records[expected.1..]);
             assert_eq!(ours.len(), theirs.len(), "seed {seed}");
             if let Some(pair) = ours.iter().zip(theirs).find(|(ours, theirs)| ours != theirs) {
-                assert_eq!(late_cost(pair.0), late_cost(pair.1), "seed {seed}");
-                assert!(late_cost(pair.0).is_some() && with.ledger.horizons().records > Sequence(0), "seed {seed}");
+                let horizon = with.ledger.horizons().records;
+                assert!(horizon > Sequence(0), "seed {seed}");
+                if !follows_unknown_sender(pair.0, &commands, horizon) {
+                    assert_eq!(late_cost(pair.0), late_cost(pair.1), "seed {seed}");
+                    assert!(late_cost(pair.0).is_some(), "seed {seed}");
+                }
                 break;
             }
         }
