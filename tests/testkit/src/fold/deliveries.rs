@@ -30,8 +30,22 @@ pub struct Deliveries {
     largest: BTreeMap<Sequence, Taken>,
     /// All stock that the record's correction adds, if an earlier version of its trade had some of it.
     added_again: Option<Taken>,
+    /// From feature level 5: how many more units of each item the record's correction removes than its trade did.
+    increases: BTreeMap<AssetId, u64>,
     /// The line that the record's issue names.
     named: Option<OrderLine>,
+}
+
+fn units_of(taken: &Taken, item: AssetId) -> u64 {
+    taken.iter().filter(|(of, _)| of.0 == item).flat_map(|(_, receivers)| receivers.values()).sum()
+}
+
+/// Limits what each receiver gets of an item to the increase of the item's total.
+fn limit_to(taken: &mut Taken, increases: &BTreeMap<AssetId, u64>) {
+    for ((item, _), receivers) in taken {
+        let most = increases.get(item).copied().unwrap_or(u64::MAX);
+        receivers.values_mut().for_each(|units| *units = most.min(*units));
+    }
 }
 
 impl Fold {
@@ -107,7 +121,7 @@ impl Fold {
                 *most = (*most).max(*units);
             }
         }
-        let [added, new] = [&before, &*largest].map(|other| {
+        let [added, mut new] = [&before, &*largest].map(|other| {
             let mut rest = after.clone();
             for (of, receivers) in &mut rest {
                 for (receiver, units) in receivers {
@@ -116,6 +130,11 @@ impl Fold {
             }
             rest
         });
+        if self.level >= 5 {
+            let increase = |item| (item, units_of(&after, item).saturating_sub(units_of(&before, item)));
+            deliveries.increases = after.keys().map(|(item, _)| increase(*item)).collect();
+            limit_to(&mut new, &deliveries.increases);
+        }
         deliveries.added_again = (added != new).then_some(added);
         deliveries.taken.insert(event, new);
     }
@@ -133,7 +152,10 @@ impl Fold {
                 None => self.consumed_demand(&taken),
             };
             let lines = demand.lines.iter().map(|it| ((it.plan, it.line), it.quantity.0));
-            if let Some(added) = self.planning.deliveries.added_again.take() {
+            if let Some(mut added) = self.planning.deliveries.added_again.take() {
+                if demand.is_final {
+                    limit_to(&mut added, &self.planning.deliveries.increases);
+                }
                 // Units that the trade had before return to their lines, which may have ended.
                 let [least, most] = [expected, self.consumed_demand(&added)].map(|it| it.iter().map(|it| it.1).sum());
                 let total: u64 = lines.map(|it| it.1).sum();

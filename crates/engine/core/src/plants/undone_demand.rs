@@ -72,6 +72,21 @@ fn largest_version(
     Err(Rejection::DemandRefilled)
 }
 
+/// Returns the units that a correction adds to an item's total. A trade's units are numbered across its receivers, so those that
+/// only move between the seller and the fee account keep their lines.
+fn net_increases(changes: &[DemandChange]) -> Vec<Shipment> {
+    let mut increases: Vec<_> = changes.iter().filter(|it| it.delivers).map(|it| it.shipment).collect();
+    for reduction in changes.iter().filter(|it| !it.delivers).map(|it| it.shipment) {
+        let mut left = reduction.quantity;
+        for increase in increases.iter_mut().filter(|it| it.key.item == reduction.key.item) {
+            let moved = left.min(increase.quantity);
+            increase.quantity -= moved;
+            left -= moved;
+        }
+    }
+    increases
+}
+
 impl<P: PlantsHooks> LedgerOf<P> {
     /// Returns whether the original of an undo was delivered below feature level 5, so that the state has its lines.
     pub(crate) fn has_allocations(&self, change: &DemandChange) -> bool {
@@ -184,7 +199,7 @@ impl<P: PlantsHooks> LedgerOf<P> {
             let own = changes.iter().filter(|change| change.delivers == delivers);
             let shipments: Vec<_> = own.clone().map(|change| change.shipment).collect();
             if delivers && self.are_final(&shipments) {
-                return self.fill_lines(&shipments, None, movement, cx);
+                return self.fill_lines(&net_increases(changes), None, movement, cx);
             }
             let lines: Vec<_> = own.flat_map(|change| self.change_demand(movement, *change, &mut consumed).1).collect();
             self.emit_demand(delivers, DemandDelivered { lines, movement, ..Default::default() }, cx);

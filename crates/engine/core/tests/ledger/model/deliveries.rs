@@ -317,9 +317,9 @@ impl Model {
         let (mut restored, mut delivered) = (Vec::new(), Vec::new());
         let original = Original::Trade(old.original);
         let market = self.market(old.terms.market).expect("a trade's market exists").0.clone();
+        let units = |taken: &Taken, item| taken.iter().filter(|it| it.0.0 == item).map(|it| *it.1).sum::<i128>();
         for item in [market.base, market.quote] {
-            let units = |taken: &Taken| taken.iter().filter(|it| it.0.0 == item).map(|it| *it.1).sum::<i128>();
-            let undone = self.undo_units((original, item), (units(&before) - units(&after)).max(0) as u64);
+            let undone = self.undo_units((original, item), (units(&before, item) - units(&after, item)).max(0) as u64);
             restored.extend(undone.into_iter().flat_map(|it| it.lines));
         }
         for (receiver, quantity) in surplus(&before, &after) {
@@ -328,7 +328,12 @@ impl Model {
         let correction = new.map_or(0, |new| new.id.0);
         let mut added = surplus(&after, &before);
         if self.are_final(added.iter().map(|it| it.0), source) {
-            let added = added.drain(..).map(|(receiver, units)| (receiver, units.into())).collect();
+            // Only an increase of the item's total is a delivery.
+            let added = added.drain(..).map(|(receiver, own)| {
+                let increase = units(&after, receiver.0) - units(&before, receiver.0);
+                (receiver, increase.clamp(0, own.into()))
+            });
+            let added = added.filter(|it| it.1 > 0).collect();
             delivered = self.fill_lines(Some(original), added, None);
         }
         for (receiver, quantity) in added {
