@@ -153,11 +153,14 @@ fn read(pipe: Option<impl std::io::Read + Send + 'static>) -> JoinHandle<String>
     })
 }
 
-fn finish(running: SeedProcess) -> SeedResult {
-    let [out, failure] = running.texts.map(|text| text.join().unwrap_or_default());
+fn finish(mut running: SeedProcess) -> SeedResult {
+    let status = running.child.wait().map_or_else(|error| error.to_string(), |status| status.to_string());
+    let [out, errors] = running.texts.map(|text| text.join().unwrap_or_default());
     let line = out.lines().last().and_then(|line| serde_json::from_str(line).ok()).unwrap_or(Value::Null);
     // Report the first panic, which causes any later ones.
-    let failure = failure.lines().skip_while(|line| !line.contains(PANICKED)).take(3).collect::<Vec<_>>().join(" ");
+    let panic = errors.lines().skip_while(|line| !line.contains(PANICKED)).take(3).collect::<Vec<_>>().join(" ");
+    let last_error = errors.lines().last().unwrap_or("no error message");
+    let failure = if panic.is_empty() { format!("ended without a result ({status}): {last_error}") } else { panic };
     SeedResult { seed: running.seed, line, failure }
 }
 
