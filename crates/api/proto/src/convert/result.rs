@@ -22,8 +22,7 @@ pub fn result(given: &[u8], summary: &Summary, duplicate: bool) -> pb::CommandRe
     pb::CommandResult {
         id: id_bytes(keys::id_of(given)),
         rejection: summary.rejection.to_wire(),
-        // A waiting command has not used its id. A client would otherwise send it again under a new one.
-        duplicate: duplicate && summary.rejection != Some(Rejection::ApprovalPending),
+        duplicate: duplicate && is_final(summary),
         position: Some(position(summary.stamp, summary.sequence)),
         time: summary.stamp.time.0,
         order: summary.order.as_ref().map(order),
@@ -47,6 +46,12 @@ pub fn result(given: &[u8], summary: &Summary, duplicate: bool) -> pb::CommandRe
         figures: figures(&summary.figures),
         quotes: summary.quotes.to_wire(),
     }
+}
+
+/// Returns false for a command that waits for approval. Its retry is not marked as a duplicate, because a client would
+/// then send it again under a new id.
+fn is_final(summary: &Summary) -> bool {
+    summary.rejection != Some(Rejection::ApprovalPending)
 }
 
 fn report(capture: &CaptureSummary) -> Option<pb::TradeReport> {
@@ -194,7 +199,7 @@ impl<M: WithResults> ResultWriter<M> {
 fn write_result(given: &[u8], summary: &Summary, duplicate: bool, out: &mut impl BufMut) {
     write_bytes(1, &keys::id_of(given).0.to_be_bytes(), out);
     write_number(2, summary.rejection.map_or(0, |rejection| u64::from(rejection.number())), out);
-    write_number(3, u64::from(duplicate), out);
+    write_number(3, u64::from(duplicate && is_final(summary)), out);
     message::encode(4, &position(summary.stamp, summary.sequence), out);
     write_number(5, summary.stamp.time.0, out);
     if let Some(it) = &summary.order {
@@ -434,6 +439,16 @@ mod tests {
             longest.balances.clear();
             longest.quarantined = vec![quarantined(u32::MAX); 100];
             assert!(written(&longest) <= alone + 100 * LOT_BYTES_MAX);
+        }
+    }
+
+    #[test]
+    fn only_a_waiting_command_is_not_marked_as_a_duplicate() {
+        for rejection in (0..=u8::MAX).map(Rejection::from_number) {
+            let retry = (Bytes::new(), Summary { rejection, ..summary(&[]) }, true);
+            let bytes = written(&pb::ExecuteResponse::default(), &[retry], None);
+            let result = pb::ExecuteResponse::decode(&bytes[..]).unwrap().result.unwrap();
+            assert_eq!(result.duplicate, rejection != Some(Rejection::ApprovalPending), "{rejection:?}");
         }
     }
 
