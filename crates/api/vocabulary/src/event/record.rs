@@ -91,6 +91,9 @@ fn take_origin<I: Input>(input: &mut I) -> Result<Option<Origin>, DecodeError> {
     };
     let origin = Origin::decode(input)?;
     let by = if has_caller { PrincipalId::decode(input)? } else { PrincipalId(0) };
+    if has_caller && by == PrincipalId(0) {
+        return Err(DecodeError::NotCanonical("origin"));
+    }
     let (has_compound_keys, has_level_5_keys) = (tag & COMPOUND_KEYS != 0, tag & LEVEL_5_KEYS != 0);
     Ok(Some(Origin { by, has_compound_keys, has_level_5_keys, ..origin }))
 }
@@ -437,6 +440,16 @@ mod tests {
             let changed = Record { origin, ..record.clone() };
             assert_eq!(Record::from_bytes(&changed.view().to_bytes()), Ok(changed));
         }
+    }
+
+    #[test]
+    fn a_caller_of_zero_is_an_error() {
+        let origin = transfer().origin.map(|origin| Origin { by: PrincipalId(1), ..origin });
+        let mut bytes = Vec::new();
+        put_origin(origin, &mut DenseOutput::at_end_of(&mut bytes));
+        assert_eq!(take_origin(&mut DenseReader::new(&bytes)), Ok(origin));
+        *bytes.last_mut().expect("the caller is last") = 0;
+        assert_eq!(take_origin(&mut DenseReader::new(&bytes)), Err(DecodeError::NotCanonical("origin")));
     }
 
     #[test]
