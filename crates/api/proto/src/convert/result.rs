@@ -49,7 +49,7 @@ pub fn result(given: &[u8], summary: &Summary, duplicate: bool) -> pb::CommandRe
 }
 
 /// Returns false for a command that waits for approval. Its retry is not marked as a duplicate, because a client would
-/// then send it again under a new id.
+/// then resubmit the command under a new id.
 fn is_final(summary: &Summary) -> bool {
     summary.rejection != Some(Rejection::ApprovalPending)
 }
