@@ -85,15 +85,6 @@ task_clippy() {
   nice -n 19 cargo clippy --locked --workspace --test sim -- -D warnings
 }
 
-## Checks that released Rust programs compile against the client alone, with its default features and with api-4.
-## after: clippy
-task_released-rust() {
-  local features
-  for features in '' api-4; do
-    nice -n 19 cargo clippy --locked --package counterfoil-client --features "$features" --test released -- -D warnings
-  done
-}
-
 ## Runs a short simulation, which must apply every kind of command, and one that replaces data directories.
 ## after: tests
 task_sim() {

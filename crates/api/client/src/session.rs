@@ -280,7 +280,6 @@ impl Driver {
         }
         let command = |body| api::Command { id: id_to_bytes(random_id()), linked: false, body: Some(body) };
         let bodies = registrations.into_values();
-        #[cfg(feature = "api-4")]
         let bodies = bodies.map(resumed);
         let commands: Vec<_> = bodies.map(command).collect();
         for commands in commands.chunks(INTERNAL_COMMANDS_MAX) {
@@ -452,7 +451,6 @@ pub(crate) fn timer(command: &api::Command) -> Option<(TimerKey, bool)> {
 }
 
 /// Returns a registration for a new stream. A lease that has ended in the meantime must not be granted again.
-#[cfg(feature = "api-4")]
 fn resumed(registration: Body) -> Body {
     match registration {
         Body::CancelSessionAfter(it) => {
@@ -495,7 +493,6 @@ impl Client {
     /// Like [`Self::session`], but new commands are rejected with `FENCED` unless `gateway_owner` owns one of the
     /// caller's gateway sessions. Zero sets no condition. The session has no client id, because the next owner must be
     /// able to take over its leases.
-    #[cfg(feature = "api-4")]
     #[must_use]
     pub fn fenced_session(&self, options: SessionOptions, gateway_owner: u64) -> Session {
         Session::open(self, options, api::SessionRequest { gateway_owner, ..Default::default() })

@@ -1,22 +1,17 @@
 //! Compiles every file under proto/ to Rust. Does not require `protoc`.
 
 mod options;
-mod released_names;
 mod services;
 mod shapes;
 
 use std::path::{Path, PathBuf};
 
 use prost_types::FileDescriptorSet;
-use protox::prost_reflect::{DescriptorPool, MessageDescriptor};
 
-use options::{PACKAGE, request_messages, since};
+use options::PACKAGE;
 
 /// A symlink to proto/. `cargo package` includes only files inside the crate's directory.
 const PROTO: &str = "schema";
-
-/// The level of the request structs if no `api-N` feature is enabled.
-const DEFAULT_API_LEVEL: u32 = 3;
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     println!("cargo:rerun-if-changed={PROTO}");
@@ -24,7 +19,7 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
     collect(Path::new(PROTO), &mut files)?;
     files.sort();
 
-    let mut compiler = protox::Compiler::with_file_resolver(released_names::resolver(PROTO));
+    let mut compiler = protox::Compiler::new([PROTO])?;
     compiler.include_imports(true).include_source_info(true).open_files(&files)?;
     let out = PathBuf::from(std::env::var("OUT_DIR")?);
     std::fs::write(out.join("counterfoil.bin"), compiler.encode_file_descriptor_set())?;
@@ -48,33 +43,18 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         .boxed(".counterfoil.v1.Event.body.item_updated")
         .boxed(".counterfoil.v1.CommandResult.report")
         .boxed(".counterfoil.v1.CommandResult.figures")
-        .service_generator(Box::new(services::Services::new(pool.clone())))
-        .compile_fds(selected_fields(compiler.file_descriptor_set(), &pool))?;
+        .service_generator(Box::new(services::Services::new(pool)))
+        .compile_fds(without_field_options(compiler.file_descriptor_set()))?;
     Ok(())
 }
 
-/// Returns the files without the request fields that are above the level that the Cargo features select. A new field
-/// would stop a program's struct literals from compiling, so the program has to opt in.
-fn selected_fields(mut files: FileDescriptorSet, pool: &DescriptorPool) -> FileDescriptorSet {
-    let requests = request_messages(pool);
+/// Removes the options of the API's fields, because prost-build does not pack a list that has options.
+fn without_field_options(mut files: FileDescriptorSet) -> FileDescriptorSet {
     let api_files = files.file.iter_mut().filter(|file| file.package() == PACKAGE);
-    for message in api_files.flat_map(|file| &mut file.message_type) {
-        for field in &mut message.field {
-            // prost-build does not pack a list that has options.
-            field.options = None;
-        }
-        let Some(descriptor) = requests.iter().find(|request| request.name() == message.name()) else { continue };
-        message.field.retain(|field| is_selected(descriptor, field.name()));
+    for field in api_files.flat_map(|file| &mut file.message_type).flat_map(|message| &mut message.field) {
+        field.options = None;
     }
     files
-}
-
-fn is_selected(message: &MessageDescriptor, field: &str) -> bool {
-    let field = message.get_field_by_name(field).expect("the descriptor is that of the field's message");
-    // A member of a oneof is a variant. The struct has a field for the oneof from the level of its first member.
-    let members = field.containing_oneof().and_then(|oneof| oneof.fields().map(|member| since(&member)).min());
-    let level = members.unwrap_or_else(|| since(&field));
-    level <= DEFAULT_API_LEVEL || std::env::var_os(format!("CARGO_FEATURE_API_{level}")).is_some()
 }
 
 /// Adds every .proto file under `directory` to `files`.

@@ -43,9 +43,7 @@ impl ServiceGenerator for Services {
             return self.servers.generate(service, code);
         }
         for method in &mut service.methods {
-            if cfg!(feature = "api-4") {
-                method.input_type = format!("crate::rpc::Incoming<super::{}>", method.input_type);
-            }
+            method.input_type = format!("crate::rpc::Incoming<super::{}>", method.input_type);
             method.output_type = format!("crate::Encoded<super::{}>", method.output_type);
         }
         self.servers.generate(service, code);

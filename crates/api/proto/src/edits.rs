@@ -17,7 +17,6 @@ impl pb::Item {
             currency_asset_id: self.currency_asset_id,
             lot_tracked: self.lot_tracked,
             phantom: self.phantom,
-            #[cfg(feature = "api-5")]
             clear: None,
         }
     }

@@ -6,7 +6,6 @@
 pub mod api_level;
 pub mod audit;
 mod codec;
-#[cfg(feature = "api-4")]
 pub mod convert;
 pub mod defaults;
 mod edits;

@@ -9,7 +9,10 @@
 pub const LEVEL_FIRST: u32 = 1;
 
 /// The newest level that this version supports. New clusters start at this level.
-pub const LEVEL_NEWEST: u32 = 5;
+pub const LEVEL_NEWEST: u32 = 6;
+
+/// The previous release's level, which is the lowest that a cluster serves. Lower levels are only replayed.
+pub const LEVEL_FLOOR: u32 = 5;
 
 /// The first level at which proposals include the callers of their commands.
 pub const CALLERS_SINCE: u32 = 2;

@@ -144,7 +144,7 @@ fn elsewhere(failures: &[(NodeId, Failure)]) -> Option<String> {
 /// Converts this node's status. It has no failures of other nodes.
 pub(crate) fn own_status(status: BackupStatus) -> pb::GetBackupStatusResponse {
     let (newest_good_id, age) = status.newest_good.unwrap_or_default();
-    let (work, work_bytes) = status.work.unwrap_or_default();
+    let (work, work_byte_count) = status.work.unwrap_or_default();
     pb::GetBackupStatusResponse {
         target: status.target,
         second_target: status.second_target,
@@ -156,7 +156,7 @@ pub(crate) fn own_status(status: BackupStatus) -> pb::GetBackupStatusResponse {
         newest_good_age_ms: millis(age),
         alarm: status.alarm.unwrap_or_default(),
         work,
-        work_bytes,
+        work_byte_count,
         last_problem: status.last_problem.unwrap_or_default(),
         held_from_index: status.held_from.unwrap_or(0),
         failures: Vec::new(),

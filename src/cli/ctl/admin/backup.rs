@@ -141,7 +141,7 @@ fn print_status(response: &api::GetBackupStatusResponse) -> Result<(), CliError>
     facts.add("scrub", response.scrub.as_ref().map(describe_scrub));
     facts.add("alarm", or_none(&response.alarm));
     facts.add_if(response.test_restore_incomplete, "warning", TEST_RESTORE_INCOMPLETE);
-    let work = format!("{}, {} bytes", response.work, response.work_bytes);
+    let work = format!("{}, {} bytes", response.work, response.work_byte_count);
     facts.add("in progress", if response.work.is_empty() { "no" } else { &work });
     facts.add("last problem", or_none(&response.last_problem));
     facts.print()

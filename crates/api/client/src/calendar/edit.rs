@@ -28,10 +28,8 @@ pub struct CalendarEdit {
     pub renew: bool,
     /// The dates that get hours of their own, each with its local opening and closing time. A date that is listed several
     /// times has several periods.
-    #[cfg(feature = "api-4")]
     pub one_off_sessions: Vec<(Date, Time, Time)>,
     /// The dates that follow the usual hours again.
-    #[cfg(feature = "api-4")]
     pub remove_one_off_sessions: Vec<Date>,
 }
 
@@ -46,15 +44,12 @@ impl CalendarEdit {
             remove_early_closes: days(&self.remove_early_closes),
             last_day: self.last_day.map(day),
             remove_last_day: self.renew,
-            #[cfg(feature = "api-4")]
             one_off_sessions: self.sessions_by_date(),
-            #[cfg(feature = "api-4")]
             remove_one_off_sessions: days(&self.remove_one_off_sessions),
             ..EditTradingCalendar::default()
         }
     }
 
-    #[cfg(feature = "api-4")]
     fn sessions_by_date(&self) -> Vec<counterfoil_vocabulary::command::OneOffSession> {
         let dated =
             self.one_off_sessions.iter().map(|&(date, open, close)| (day(date), super::schedule::period(open, close)));
@@ -151,7 +146,6 @@ impl HoursBasis {
             market_id: self.market_id,
             changes,
             calendar: Some(with_dates(calendar, &edited)),
-            #[cfg(feature = "api-5")]
             clear: None,
         })
     }
@@ -161,7 +155,6 @@ impl HoursBasis {
     ///
     /// # Errors
     /// Returns the [`CalendarError`] for which the ledger would reject the command.
-    #[cfg(feature = "api-4")]
     pub fn running_command(
         &self,
         new: Option<api::TradingCalendar>,
@@ -183,7 +176,6 @@ impl HoursBasis {
                 market_id: self.market_id,
                 changes: Vec::new(),
                 calendar: Some(calendar),
-                #[cfg(feature = "api-5")]
                 clear: None,
             };
             return Ok(api::command::Body::SetTradingHours(Box::new(set)));
@@ -220,7 +212,6 @@ fn with_dates(mut calendar: api::TradingCalendar, edited: &TradingCalendar) -> a
     for early in &edited.early_closes {
         calendar.early_closes.push(api::EarlyClose { date: date(early.day).to_string(), close_minute: early.close });
     }
-    #[cfg(feature = "api-4")]
     {
         calendar.one_off_sessions.retain(|session| session.date.parse::<Date>().is_err());
         calendar

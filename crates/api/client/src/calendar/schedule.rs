@@ -58,7 +58,6 @@ pub fn to_core(calendar: &api::TradingCalendar, zone: &TimeZone, last_day: Optio
         offsets: time_zones::offsets(zone),
         one_off_sessions: Vec::new(),
     };
-    #[cfg(feature = "api-4")]
     for session in &calendar.one_off_sessions {
         let periods = session.periods.iter().map(period).collect();
         let session =

@@ -31,8 +31,8 @@ two_way! {
         conditions = counted_list(Transaction::CONDITIONS_MAX),
         force,
     }
-    incoming { allow_deficit: since_5!(wire.allow_deficit, false) }
-    outgoing { #[cfg(feature = "api-5")] allow_deficit: it.allow_deficit }
+    incoming { allow_deficit: wire.allow_deficit }
+    outgoing { allow_deficit: it.allow_deficit }
     unmapped { memo, reference, metadata, effective_date };
     PostTransaction { transaction_id: transaction, amounts = amounts, keep_pending }
     unmapped { memo, reference, metadata, effective_date };
@@ -54,8 +54,8 @@ two_way! {
         debit_account_id: it.debit.to_wire(),
         credit_account_id: it.credit.to_wire(),
         up_to: it.terms.up_to,
-        #[cfg(feature = "api-5")] takes_rest: it.terms.takes_rest,
-        #[cfg(feature = "api-5")] from_proceeds: it.terms.from_proceeds,
+        takes_rest: it.terms.takes_rest,
+        from_proceeds: it.terms.from_proceeds,
     };
 
     BalanceCondition {
@@ -245,8 +245,8 @@ fn legs(wire: &[pb::Leg], field: &str, is_pending: bool) -> Validated<Vec<Leg>> 
 const fn terms_of(wire: &pb::Leg) -> LegTerms {
     LegTerms {
         up_to: wire.up_to,
-        takes_rest: since_5!(wire.takes_rest, false),
-        from_proceeds: since_5!(wire.from_proceeds, false),
+        takes_rest: wire.takes_rest,
+        from_proceeds: wire.from_proceeds,
     }
 }
 
@@ -263,7 +263,7 @@ fn pending(&is_pending: &bool, _field: &str, wire: &pb::Transaction) -> Validate
         let message = "is not allowed for a pending transaction: give the date when you post it";
         forbid(!wire.effective_date.is_empty(), "effective_date", message)?;
         forbid(wire.force, "force", "is not allowed for a pending transaction")?;
-        forbid(since_5!(wire.allow_deficit, false), "allow_deficit", "is not allowed for a pending transaction")?;
+        forbid(wire.allow_deficit, "allow_deficit", "is not allowed for a pending transaction")?;
     } else {
         forbid(wire.expires_after_seconds != 0, "expires_after_seconds", "is allowed only for pending transactions")?;
     }

@@ -26,7 +26,7 @@ pub fn command(wire: &pb::Command) -> Validated<Command> {
     if let Some(key) = keys::stored_key(&wire.id) {
         annotations.get_or_insert_default().key = Some(key);
     }
-    let kept = since_5!(super::settings::kept(wire_body, &body)?, 0);
+    let kept = super::settings::kept(wire_body, &body)?;
     if kept != 0 {
         annotations.get_or_insert_default().kept = kept;
     }
@@ -39,7 +39,6 @@ impl ToWire<pb::Command> for Command {
         let mut body = wire_body(&self.body);
         if let Some(annotations) = annotations {
             accounting::annotate(&mut body, annotations.to_wire());
-            #[cfg(feature = "api-5")]
             super::settings::set_clear(&mut body, self);
         }
         pb::Command { id: keys::given(self.id, annotations), linked: self.linked, body: Some(body) }

@@ -10,7 +10,7 @@ two_way! {
     SetMarketSchedule { market_id: market, changes = phase_changes };
     SetTradingHours { market_id: market, changes = phase_changes }
     incoming { calendar: calendar(wire)?, older_form: false }
-    outgoing { calendar: it.calendar.as_ref().map(ToWire::to_wire), #[cfg(feature = "api-5")] clear: None };
+    outgoing { calendar: it.calendar.as_ref().map(ToWire::to_wire), clear: None };
 
     EditTradingCalendar {
         market_id: market, add_holidays = dates, remove_holidays = dates, early_closes = early_closes,

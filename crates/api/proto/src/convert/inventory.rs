@@ -9,31 +9,31 @@ two_way! {
     incoming { older_form: false }
     check terms_suit_receipt;
     ReceiptTerms { expires_day: expires, price, allow_excess, delivery_sequence: delivery }
-    incoming { reopen_demand: since_5!(wire.reopen_demand == Some(true), false) }
-    outgoing { #[cfg(feature = "api-5")] reopen_demand: it.reopen_demand.then_some(true) };
+    incoming { reopen_demand: wire.reopen_demand == Some(true) }
+    outgoing { reopen_demand: it.reopen_demand.then_some(true) };
     ReceiveStock { location_id: location, asset_id: asset, quantity, from_account_id: from, lot };
     ReceivePurchase { purchase_id: purchase, quantity, receipt }
     incoming {
-        earlier_receipt: FromWire::from_wire(&since_5!(wire.earlier_receipt_sequence, 0_u64), "earlier_receipt_sequence")?,
-        refuse_ambiguous: since_5!(wire.refuse_ambiguous, false),
+        earlier_receipt: FromWire::from_wire(&wire.earlier_receipt_sequence, "earlier_receipt_sequence")?,
+        refuse_ambiguous: wire.refuse_ambiguous,
     }
     outgoing {
-        #[cfg(feature = "api-5")] earlier_receipt_sequence: it.earlier_receipt.to_wire(),
-        #[cfg(feature = "api-5")] refuse_ambiguous: it.refuse_ambiguous,
+        earlier_receipt_sequence: it.earlier_receipt.to_wire(),
+        refuse_ambiguous: it.refuse_ambiguous,
     }
     check names_one_receipt;
     PurchaseReceipt { from_account_id: from, lot };
 
     IssueStock { location_id: location, asset_id: asset, quantity, to_account_id: to, lot }
-    incoming { order_line: FromWire::from_wire(&since_5!(wire.order_line, None::<pb::OrderLine>), "order_line")? }
-    outgoing { #[cfg(feature = "api-5")] order_line: it.order_line.to_wire() };
+    incoming { order_line: FromWire::from_wire(&wire.order_line, "order_line")? }
+    outgoing { order_line: it.order_line.to_wire() };
     OrderLine { plan_id: plan, line_id: line };
     AdjustStock { location_id: location, asset_id: asset, difference = difference, lot, reason }
-    incoming { require_lot: since_5!(wire.require_lot, false) }
-    outgoing { #[cfg(feature = "api-5")] require_lot: it.require_lot };
+    incoming { require_lot: wire.require_lot }
+    outgoing { require_lot: it.require_lot };
     CountStock { location_id: location, asset_id: asset, counted = or_zero, lot, reason }
-    incoming { require_lot: since_5!(wire.require_lot, false) }
-    outgoing { #[cfg(feature = "api-5")] require_lot: it.require_lot };
+    incoming { require_lot: wire.require_lot }
+    outgoing { require_lot: it.require_lot };
     ScrapStock { location_id: location, asset_id: asset, quantity, lot, reason };
     MoveStock { from_location_id: from, to_location_id: to, asset_id: asset, quantity, lot };
 

@@ -13,13 +13,13 @@ two_way! {
         issuer, restricted, user_data,
     } incoming { description: None };
     SetAccountState { account_id: account, state }
-    incoming { lift: since_5!(wire.lift, false) }
-    outgoing { #[cfg(feature = "api-5")] lift: it.lift }
+    incoming { lift: wire.lift }
+    outgoing { lift: it.lift }
     check lifts_a_freeze;
     SetAccountAsset {
         account_id: account, asset_id: asset, allowed, credit_limit = or_zero, may_issue, balance_max, reset_omitted,
     }
-    outgoing { #[cfg(feature = "api-5")] clear: None }
+    outgoing { clear: None }
     check issues_or_is_limited;
     SetKeyWindow { seconds = key_window };
 
@@ -28,7 +28,7 @@ two_way! {
     outgoing { pending: it.mode != TransferMode::Immediate, expires_at: expiry(it.mode).to_wire() }
     unmapped { expires_after_seconds };
 
-    PostPending { transfer_id: transfer, amount } outgoing { #[cfg(feature = "api-5")] full_amount: false };
+    PostPending { transfer_id: transfer, amount } outgoing { full_amount: false };
     VoidPending { transfer_id: transfer };
     ReverseTransfer { original_id: original, transfer } check reversal_is_immediate;
 }

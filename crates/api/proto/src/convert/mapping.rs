@@ -160,19 +160,4 @@ macro_rules! first {
     ($($default:tt)*) => { $($default)* };
 }
 
-/// Reads a field of level 5 of an older request. Without the feature `api-5`, the field does not exist and has its default.
-#[cfg(feature = "api-5")]
-macro_rules! since_5 {
-    ($field:expr, $default:expr) => {
-        $field
-    };
-}
-
-#[cfg(not(feature = "api-5"))]
-macro_rules! since_5 {
-    ($field:expr, $default:expr) => {
-        $default
-    };
-}
-
-pub(super) use {first, one_way, oneof, since_5, two_way};
+pub(super) use {first, one_way, oneof, two_way};

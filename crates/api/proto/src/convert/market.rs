@@ -20,8 +20,8 @@ two_way! {
         price_decimals = at_most(CreateAsset::SCALE_MAX),
     };
     AmendMarket { market_id: market, tick, lot, quantity_max, notional_max, maker_fee, taker_fee, unit_fees }
-    incoming { notional_min: if_set(&since_5!(wire.notional_min, None), "notional_min", or_zero)? }
-    outgoing { #[cfg(feature = "api-5")] notional_min: it.notional_min.to_wire() }
+    incoming { notional_min: if_set(&wire.notional_min, "notional_min", or_zero)? }
+    outgoing { notional_min: it.notional_min.to_wire() }
     check amends_something;
 
     SetMarketPhase { market_id: market, phase };
@@ -31,7 +31,7 @@ two_way! {
 
     SetFeeTier { tier, market_id: market, rates }
     incoming { unit_fees: or(&wire.unit_fees, "unit_fees", UnitFees::default())? }
-    outgoing { unit_fees: unless_default(&it.unit_fees), #[cfg(feature = "api-5")] clear: None }
+    outgoing { unit_fees: unless_default(&it.unit_fees), clear: None }
     check unit_fees_have_a_unit;
     UnitFees { maker_per_unit: maker, taker_per_unit: taker, minimum = or_zero, maximum = or_zero };
     FeeRates { maker_fee: maker, taker_fee: taker };
@@ -39,7 +39,7 @@ two_way! {
     AssignSelfTradeGroup { account_id: account, group };
 
     SetAuctionRules { market_id: market, rules = or(AuctionRules::default()), seed }
-    outgoing { #[cfg(feature = "api-5")] clear: None }
+    outgoing { clear: None }
     check random_end_has_seed;
     AuctionRules {
         extension_seconds = at_most(Self::SECONDS_MAX),
@@ -50,7 +50,7 @@ two_way! {
 
     SetPriceBands { market_id: market }
     incoming { bands: or(&wire.bands, "bands", PriceBands::default())? }
-    outgoing { bands: unless_default(&it.bands), #[cfg(feature = "api-5")] clear: None };
+    outgoing { bands: unless_default(&it.bands), clear: None };
     PriceBands {
         static_band = at_most(Self::UNIT),
         dynamic_band = at_most(Self::UNIT),
@@ -59,7 +59,7 @@ two_way! {
 
     SetTradingLimits { account_id: account, asset_id: asset }
     incoming { limits: or(&wire.limits, "limits", TradingLimits::default())? }
-    outgoing { limits: unless_default(&it.limits), #[cfg(feature = "api-5")] clear: None };
+    outgoing { limits: unless_default(&it.limits), clear: None };
     TradingLimits { order_max = or_zero, open_max = or_zero, position_max = or_zero };
 }
 
@@ -69,7 +69,7 @@ one_way! {
     AuctionExtended { market_id: market, until_time: until, price, next_phase };
     AuctionEnded { market_id: market, price, quantity };
     // The seed is secret.
-    SetAuctionRules as AuctionRulesSet { market_id: market, rules } outgoing { #[cfg(feature = "api-5")] clear: None } unmapped { seed };
+    SetAuctionRules as AuctionRulesSet { market_id: market, rules } outgoing { clear: None } unmapped { seed };
 }
 
 /// Converts settings that are omitted if all their fields are zero.

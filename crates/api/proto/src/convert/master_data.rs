@@ -23,7 +23,7 @@ two_way! {
         holidays = list(Self::HOLIDAYS_MAX),
         seconds_per_day = non_zero,
     }
-    outgoing { #[cfg(feature = "api-5")] clear: None }
+    outgoing { clear: None }
     check holidays_ascend;
 
     DefineItem {
@@ -38,7 +38,7 @@ two_way! {
         phantom,
         lot_tracked,
     }
-    outgoing { #[cfg(feature = "api-5")] clear: None };
+    outgoing { clear: None };
     DescribeItem { asset_id: asset, name, description, units, substitutes, suppliers, fine_cost = if_set(or_zero) };
     UpdateItem {
         describe,
@@ -88,7 +88,7 @@ two_way! {
     outgoing { ..it.key.to_wire() }
     check policy_is_consistent;
     SetStockPolicy as PolicyKey { plant_id: plant, item_id: item, location_id: location }
-    outgoing { #[cfg(feature = "api-5")] clear: None }
+    outgoing { clear: None }
     unmapped { policy };
     StockPolicy {
         safety_stock = or_zero,
@@ -100,7 +100,7 @@ two_way! {
 
     SetWorkCentre { capacity } incoming { key: WorkCentreKey::from_wire(wire, "")? } outgoing { ..it.key.to_wire() };
     SetWorkCentre as WorkCentreKey { plant_id: plant, work_centre: name }
-    outgoing { #[cfg(feature = "api-5")] clear: None }
+    outgoing { clear: None }
     unmapped { capacity };
     Capacity { seconds_per_day, days = list(Self::DAYS_MAX) } check days_ascend;
     DayCapacity { on_day: day, working_seconds: seconds };

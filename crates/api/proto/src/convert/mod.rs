@@ -27,7 +27,6 @@ mod prelude;
 mod quotes;
 pub mod request;
 pub mod result;
-#[cfg(feature = "api-5")]
 pub mod settings;
 mod supply;
 #[cfg(test)]

@@ -25,8 +25,8 @@ two_way! {
     incoming { pricing: pricing(wire)? }
     outgoing {
         pricing: it.pricing.to_wire(),
-        #[cfg(feature = "api-5")] deadline: 0,
-        #[cfg(feature = "api-5")] keep_on_disconnect: false,
+        deadline: 0,
+        keep_on_disconnect: false,
     }
     // These are the order's terms (see `order_body`) and its lifetime (see `lifetime.rs`).
     unmapped {
@@ -128,9 +128,7 @@ impl ToWire<pb::NewOrder> for EnterOrder {
         let (terms, order): (_, pb::NewOrder) = (OrderTerms::of(&self.terms), self.order.to_wire());
         let order = pb::NewOrder {
             pricing: order.pricing.filter(|_| terms.protection.is_none()),
-            #[cfg(feature = "api-5")]
             deadline: terms.deadline.to_wire(),
-            #[cfg(feature = "api-5")]
             keep_on_disconnect: terms.is_kept_on_disconnect,
             ..order
         };
@@ -194,9 +192,7 @@ const fn first_term(wire: &pb::NewOrder) -> Option<&'static str> {
         pb::NewOrder { protection_rate: Some(_), .. } => Some("protection_rate"),
         pb::NewOrder { short_sale: true, .. } => Some("short_sale"),
         pb::NewOrder { lease_id: 1.., .. } => Some("lease_id"),
-        #[cfg(feature = "api-5")]
         pb::NewOrder { deadline: 1.., .. } => Some("deadline"),
-        #[cfg(feature = "api-5")]
         pb::NewOrder { keep_on_disconnect: true, .. } => Some("keep_on_disconnect"),
         _ => None,
     }
@@ -210,7 +206,7 @@ fn check_terms(wire: &pb::NewOrder, order: &NewOrder) -> Validated<()> {
     let has_budget = matches!(order.pricing, Pricing::MarketForBudget(_));
     let has_absolute_stop = wire.stop_price != 0 || wire.trail != 0;
     let is_trailing = wire.trail != 0 || wire.trail_rate != 0;
-    if since_5!(wire.keep_on_disconnect, false) {
+    if wire.keep_on_disconnect {
         let is_multi_day = matches!(order.time_in_force, TimeInForce::GoodTillCancel | TimeInForce::GoodTillDate);
         forbid(!is_multi_day, "keep_on_disconnect", "is allowed only for good-till-cancel and good-till-date orders")?;
         forbid(wire.lease_id != 0, "keep_on_disconnect", "cannot be combined with lease_id")?;
@@ -240,8 +236,8 @@ fn terms(wire: &pb::NewOrder, order: &NewOrder) -> Validated<Vec<OrderTerm>> {
             .transpose()?
             .map(OrderTerm::Protection),
         wire.short_sale.then_some(OrderTerm::ShortSale(true)),
-        Option::from_wire(&since_5!(wire.deadline, 0_u64), "deadline")?.map(OrderTerm::Deadline),
-        since_5!(wire.keep_on_disconnect, false).then_some(OrderTerm::KeptOnDisconnect(true)),
+        Option::from_wire(&wire.deadline, "deadline")?.map(OrderTerm::Deadline),
+        wire.keep_on_disconnect.then_some(OrderTerm::KeptOnDisconnect(true)),
         Option::from_wire(&wire.lease_id, "lease_id")?.map(OrderTerm::Lease),
     ];
     Ok(terms.into_iter().flatten().collect())

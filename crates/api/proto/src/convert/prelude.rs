@@ -1,7 +1,7 @@
 //! The names that mappings use.
 
 pub(super) use super::fields::*;
-pub(super) use super::mapping::{FromWire, ToWire, Validated, first, one_way, oneof, since_5, two_way};
+pub(super) use super::mapping::{FromWire, ToWire, Validated, first, one_way, oneof, two_way};
 pub(super) use super::{Invalid, Reason};
 pub(super) use crate::v1 as pb;
 pub(super) use counterfoil_vocabulary::command::*;

@@ -21,8 +21,8 @@ two_way! {
     };
     ReleaseWorkOrder { work_order_id: work_order, partial };
     SetWorkOrder { work_order_id: work_order, change }
-    incoming { unused_materials: FromWire::from_wire(&since_5!(wire.unused_materials, 0_i32), "unused_materials")? }
-    outgoing { #[cfg(feature = "api-5")] unused_materials: it.unused_materials.to_wire() };
+    incoming { unused_materials: FromWire::from_wire(&wire.unused_materials, "unused_materials")? }
+    outgoing { unused_materials: it.unused_materials.to_wire() };
     ReplanWorkOrder { work_order_id: work_order, quantity, start_day: start, due_day: due = due_day(wire.start_day) };
 
     Material { component_id: component, quantity, lot };
@@ -39,8 +39,8 @@ two_way! {
         loss = or_zero,
         lot,
     }
-    incoming { missing_issues: FromWire::from_wire(&since_5!(wire.missing_issues, 0_i32), "missing_issues")? }
-    outgoing { #[cfg(feature = "api-5")] missing_issues: it.missing_issues.to_wire() };
+    incoming { missing_issues: FromWire::from_wire(&wire.missing_issues, "missing_issues")? }
+    outgoing { missing_issues: it.missing_issues.to_wire() };
     UndoCompletion {
         work_order_id: work_order,
         good = good(wire.scrap, wire.loss),

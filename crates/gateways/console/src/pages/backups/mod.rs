@@ -225,7 +225,7 @@ fn state(status: &pb::GetBackupStatusResponse, problems: &[String]) -> Html {
             }
             @if !status.work.is_empty() {
                 dt { "In progress on this node" }
-                dd { (status.work) ", " (bytes(status.work_bytes)) }
+                dd { (status.work) ", " (bytes(status.work_byte_count)) }
             }
             @if !status.last_problem.is_empty() {
                 dt { "Last error" }
