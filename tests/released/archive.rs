@@ -5,15 +5,16 @@ use std::time::{Duration, Instant};
 
 use counterfoil::proto::v1::Leg;
 
-use super::data::{Cluster, ENDPOINTS, LEVEL_3_ENDPOINTS, LEVEL_4_ENDPOINTS, assert_verifies, run};
-use super::{LEVEL_1, LEVEL_2, LEVEL_3, LEVEL_4, extract, unpack};
+use super::cluster::{
+    Cluster, ENDPOINTS, LEVEL_3_ENDPOINTS, LEVEL_4_ENDPOINTS, LEVEL_5_ENDPOINTS, assert_verifies, run,
+};
+use super::{LEVEL_1, LEVEL_2, LEVEL_3, LEVEL_4, LEVEL_5, extract, unpack};
 use crate::support::archive::{EAGER, fill_segment, has_first_segment, wait_until_pruned};
 use crate::support::cluster::{TIMEOUT, channel};
 
 /// The cluster in a release's `archive.zip`.
 struct ArchivedCluster {
     release: &'static str,
-    level: u64,
     endpoints: &'static str,
     /// The state digest of the cluster, and of its last backup.
     digest: &'static str,
@@ -27,7 +28,6 @@ struct ArchivedCluster {
 
 const LEVEL_3_CLUSTER: ArchivedCluster = ArchivedCluster {
     release: LEVEL_3,
-    level: 3,
     endpoints: LEVEL_3_ENDPOINTS,
     digest: "abfa44a4478e57b586b33464a27d266d",
     ledger_id: "4a8e11e9896a144b6a9279c12572bbca",
@@ -37,12 +37,20 @@ const LEVEL_3_CLUSTER: ArchivedCluster = ArchivedCluster {
 
 const LEVEL_4_CLUSTER: ArchivedCluster = ArchivedCluster {
     release: LEVEL_4,
-    level: 4,
     endpoints: LEVEL_4_ENDPOINTS,
     digest: "00e7f922b8faa5d50d5e0aa8665d5b8f",
     ledger_id: "ad392f8d3e9f6ed5c7c37ef9d521a4df",
     archived_sequence: 4_503,
     keyed_sequence: 408,
+};
+
+const LEVEL_5_CLUSTER: ArchivedCluster = ArchivedCluster {
+    release: LEVEL_5,
+    endpoints: LEVEL_5_ENDPOINTS,
+    digest: "f7a3d32e3364a83ba10f811a381147a2",
+    ledger_id: "bb24ad8de2cd1b778c0fda46c0fd4761",
+    archived_sequence: 8_607,
+    keyed_sequence: 416,
 };
 
 const RESTORE: &str = "restore --from backups --set node.data_dir=restored --set cluster.name=restored --set node.id=1";
@@ -51,12 +59,13 @@ const RESTORE: &str = "restore --from backups --set node.data_dir=restored --set
 /// `accounts` before and after.
 async fn assert_archives(release: &str, last: u64, accounts: &[u64]) {
     let directory = unpack(release);
+    std::fs::create_dir(directory.path().join("history")).unwrap();
     for id in 1..=3 {
         let config = directory.path().join(format!("data/node-{id}.toml"));
         let text = std::fs::read_to_string(&config).unwrap() + "\n[archive]\ntarget = \"FOLDER/history\"\n" + EAGER;
         std::fs::write(config, text).unwrap();
     }
-    let mut cluster = Cluster::start(directory.path());
+    let mut cluster = Cluster::start(directory.path(), ENDPOINTS);
     let history = |cluster: &Cluster<'_>| {
         let statements = accounts.iter().map(|account| format!("posting list --account {account} --limit 0"));
         let mut results: Vec<_> =
@@ -67,8 +76,7 @@ async fn assert_archives(release: &str, last: u64, accounts: &[u64]) {
     };
     let before = history(&cluster);
     for setup in [
-        "cluster upgrade",
-        "asset create --asset-id 777 --code FILLER --kind currency",
+        "asset create --asset-id 777 --code FILLER --scale 2 --kind currency",
         "account create --account-id 7771 --issuer",
         "account create --account-id 7772",
     ] {
@@ -112,9 +120,8 @@ impl ArchivedCluster {
     fn assert_serves_pruned_nodes(&self) {
         let directory = self.unpack();
         assert_verifies(directory.path(), "data/node-1 --archive --config data/node-1.toml", self.digest);
-        let cluster = Cluster::start(directory.path());
+        let cluster = Cluster::start(directory.path(), self.endpoints);
         cluster.assert_queries(self.endpoint(3));
-        cluster.assert_upgrades_from(self.level, self.endpoints);
 
         let retry = cluster.ctl(self.endpoints, "transaction create --leg 7781 7782 5 PADDING --key archived");
         assert_eq!(retry[0]["duplicate"], true);
@@ -133,10 +140,18 @@ impl ArchivedCluster {
         assert_verifies(directory.path(), "restored", self.digest);
     }
 
+    /// From level 4, a full backup holds the ids of the archived commands.
+    fn assert_restores_without_its_archive(&self) {
+        let directory = self.unpack();
+        let report = run(directory.path(), self.endpoints, &format!("{RESTORE} --allow-missing-history")).unwrap();
+        assert_eq!(report[0]["missing_events"][0]["last_sequence"], self.archived_sequence);
+        assert_eq!(report[0]["missing_ids"], serde_json::json!([]));
+        assert_verifies(directory.path(), "restored", self.digest);
+    }
+
     async fn assert_gains_a_volume(&self) {
         let directory = self.unpack();
-        let cluster = Cluster::start(directory.path());
-        cluster.ctl(self.endpoints, "cluster upgrade");
+        let cluster = Cluster::start(directory.path(), self.endpoints);
         let leg = Leg { debit_account_id: 7781, credit_account_id: 7782, asset_id: 778, ..Leg::default() };
         fill_segment(&channel(self.endpoint(1)), leg).await;
         let deadline = Instant::now() + 3 * TIMEOUT;
@@ -182,12 +197,28 @@ async fn level_4_archive_gains_a_volume() {
     LEVEL_4_CLUSTER.assert_gains_a_volume().await;
 }
 
-/// From level 4, a full backup holds the ids of the archived commands.
 #[test]
 fn level_4_backup_restores_without_its_archive() {
-    let directory = LEVEL_4_CLUSTER.unpack();
-    let report = run(directory.path(), LEVEL_4_ENDPOINTS, &format!("{RESTORE} --allow-missing-history")).unwrap();
-    assert_eq!(report[0]["missing_events"][0]["last_sequence"], LEVEL_4_CLUSTER.archived_sequence);
-    assert_eq!(report[0]["missing_ids"], serde_json::json!([]));
-    assert_verifies(directory.path(), "restored", LEVEL_4_CLUSTER.digest);
+    LEVEL_4_CLUSTER.assert_restores_without_its_archive();
+}
+
+#[test]
+fn level_5_archive_serves_pruned_nodes() {
+    LEVEL_5_CLUSTER.assert_serves_pruned_nodes();
+}
+
+#[test]
+fn level_5_backup_restores_with_its_archive() {
+    LEVEL_5_CLUSTER.assert_restores_with_its_archive();
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "slow: .ci/nightly runs it"]
+async fn level_5_archive_gains_a_volume() {
+    LEVEL_5_CLUSTER.assert_gains_a_volume().await;
+}
+
+#[test]
+fn level_5_backup_restores_without_its_archive() {
+    LEVEL_5_CLUSTER.assert_restores_without_its_archive();
 }

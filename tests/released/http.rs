@@ -38,5 +38,5 @@ pub fn assert_routes(port: u16, pages: &str) {
             methods.as_object().expect("methods").keys().map(|method| format!("{} {path}", method.to_uppercase())),
         );
     }
-    assert_none_removed("http-api.txt", &routes);
+    assert_none_removed("http-api.txt", &routes, |route| route.rsplit('/').next().unwrap_or(route));
 }

@@ -1,4 +1,5 @@
-//! The protobuf definitions, command-line options, configuration keys and alert names of every release still exist.
+//! The protobuf definitions, command-line options, configuration keys and alert names of the last release still exist,
+//! unless the changelog explains their removal.
 
 use clap::CommandFactory as _;
 use counterfoil::cli::Cli;
@@ -7,20 +8,11 @@ use counterfoil::core::rules::LEVEL_NEWEST;
 use counterfoil::proto::schema;
 use prost_reflect::{DescriptorPool, FieldDescriptor, MethodDescriptor};
 
-use super::{Names, assert_none_removed, json_keys, pinned};
+use super::{Names, assert_none_removed, changelog, json_keys, last_part, pinned, read};
 
 /// Separates a command from one of its required options in a pinned line. A released command may stop requiring an
 /// option, but may not require a new one.
 const REQUIRES: &str = " needs ";
-
-/// Released defaults that now apply only to a new item, so that the parser no longer supplies them. The upgrade notes
-/// describe the change.
-const DEFAULTS_OF_NEW_ITEMS: [&str; 4] = [
-    "ctl production item define --cost is 0 if left out",
-    "ctl production item define --lead-days is 0 if left out",
-    "ctl production item define --reorder-point is 0 if left out",
-    "ctl production item define --safety-stock is 0 if left out",
-];
 
 fn field(field: &FieldDescriptor) -> String {
     let (message, name, number, kind) = (field.parent_message(), field.name(), field.number(), field.kind());
@@ -49,35 +41,36 @@ fn messages_and_rpcs_keep_their_names_and_numbers() {
     }
     names.extend(pool.services().flat_map(|service| service.methods().collect::<Vec<_>>()).map(|method| call(&method)));
     names.retain(|name| name.starts_with("counterfoil."));
-    assert_none_removed("api.txt", &names);
+    assert_none_removed("api.txt", &names, last_part);
 }
 
-/// Clients rely on these levels to refuse what an older node would skip.
+/// The server relies on these levels to refuse what a node of the last release would skip.
 #[test]
 fn additions_to_released_messages_and_enums_state_their_level() {
-    let releases = [
-        include_str!("9098fec/api.txt"),
-        include_str!("3854503/api.txt"),
-        include_str!("86b1b5a/api.txt"),
-        include_str!("f8ea26d5/api.txt"),
-    ];
-    assert_eq!(releases.len() as u32, LEVEL_NEWEST - 1);
-    let level_of =
-        |text: String| (1..).zip(releases).find(|(_, it)| it.contains(&text)).map_or(LEVEL_NEWEST, |it| it.0);
+    let released = read("api.txt");
     let mut wrong = Vec::new();
-    let mut check = |parent: &str, name: &str, stated: u32| {
-        let level = level_of(format!("{parent}.{name} "));
+    let mut check = |parent: &str, name: &str, number: i64, stated: u32| {
+        // A field may have been renamed, so its number identifies it.
+        let is_same = |line: &str| {
+            let rest = line.strip_prefix(parent).and_then(|rest| rest.strip_prefix('.'));
+            rest.is_some_and(|rest| rest.split(' ').nth(2) == Some(&number.to_string()))
+        };
+        let is_released = released.lines().any(is_same);
         // An empty message appears only in its RPC.
-        let parent_level = ['.', ')', '\n'].map(|end| level_of(format!("{parent}{end}"))).into_iter().min();
-        if stated > level || (Some(level) > parent_level && stated != level) {
-            wrong.push(format!("{parent}.{name} is of level {level}, not {stated}"));
+        let has_released_parent = ['.', ')', '\n'].iter().any(|end| released.contains(&format!("{parent}{end}")));
+        if has_released_parent && is_released == (stated == LEVEL_NEWEST) {
+            wrong.push(format!("{parent}.{name} states the level {stated}; released: {is_released}"));
         }
     };
     for message in schema::pool().all_messages().filter(|it| it.package_name() == schema::PACKAGE) {
-        message.fields().for_each(|field| check(message.full_name(), field.name(), schema::since(&field)));
+        for field in message.fields() {
+            check(message.full_name(), field.name(), field.number().into(), schema::since(&field));
+        }
     }
     for kind in schema::pool().all_enums().filter(|it| it.package_name() == schema::PACKAGE) {
-        kind.values().for_each(|value| check(kind.full_name(), value.name(), schema::value_since(&value)));
+        for value in kind.values() {
+            check(kind.full_name(), value.name(), value.number().into(), schema::value_since(&value));
+        }
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
@@ -116,14 +109,42 @@ fn commands_keep_their_options() {
     let mut names = Names::new();
     command("", &Cli::command(), &mut names);
     names.remove("");
-    for (release, released) in pinned("command-line.txt", &names) {
-        let must_remain = |line: &&String| !line.contains(REQUIRES) && !DEFAULTS_OF_NEW_ITEMS.contains(&line.as_str());
-        let removed: Vec<&String> = released.difference(&names).filter(must_remain).collect();
-        assert!(removed.is_empty(), "{release}: removed or changed: {removed:#?}");
-        let is_released =
-            |line: &&String| line.split_once(REQUIRES).is_some_and(|(command, _)| released.contains(command));
-        let required: Vec<&String> = names.difference(&released).filter(is_released).collect();
-        assert!(required.is_empty(), "{release}: newly required options: {required:#?}");
+    let released = pinned("command-line.txt", &names);
+    let removed = released.difference(&names).filter(|line| !line.contains(REQUIRES));
+    let is_released = |line: &&String| line.split_once(REQUIRES).is_some_and(|(command, _)| released.contains(command));
+    let newly_required = names.difference(&released).filter(is_released);
+    let changes = removed.chain(newly_required).map(|line| (line.as_str(), changed_word(line, &names)));
+    changelog::assert_mentions("command-line.txt", changes);
+}
+
+/// Returns the word of a pinned line that the changelog must mention: the first subcommand that no longer exists, or else
+/// the option. A positional argument has no name, so its subcommand represents it.
+fn changed_word<'a>(line: &'a str, current: &Names) -> &'a str {
+    let mut path = String::new();
+    let mut subcommand = line;
+    for word in line.split(' ').filter(|word| *word != REQUIRES.trim()) {
+        if word.starts_with('<') {
+            break;
+        }
+        path = format!("{path} {word}").trim().to_owned();
+        if !current.contains(&path) || word.starts_with("--") {
+            return word;
+        }
+        subcommand = word;
+    }
+    subcommand
+}
+
+#[test]
+fn a_changed_line_is_named_by_its_option_or_subcommand() {
+    let current = Names::from(["ctl", "ctl order"].map(str::to_owned));
+    for (line, word) in [
+        ("ctl order --limit is 100 if left out", "--limit"),
+        ("ctl order needs --side", "--side"),
+        ("ctl order <1> VALUE", "order"),
+        ("ctl order place --side buy", "place"),
+    ] {
+        assert_eq!(changed_word(line, &current), word);
     }
 }
 
@@ -131,7 +152,7 @@ fn commands_keep_their_options() {
 fn the_configuration_keeps_its_keys() {
     let table: toml::Table = Config::default().to_toml().parse().expect("TOML");
     let value = serde_json::to_value(table).expect("JSON");
-    assert_none_removed("configuration.txt", &json_keys(&[value]));
+    assert_none_removed("configuration.txt", &json_keys(&[value]), last_part);
 }
 
 /// `changes_to_toml` must omit sections that have only default values. `chaos --old-binary` passes its output to a
@@ -152,5 +173,5 @@ fn alerts_keep_their_names() {
         include_str!("../../config/prometheus/cluster.yml"),
     ];
     let alerts = rules.iter().flat_map(|file| file.lines()).filter_map(|line| line.split_once("- alert: "));
-    assert_none_removed("alerts.txt", &alerts.map(|(_, name)| name.to_owned()).collect());
+    assert_none_removed("alerts.txt", &alerts.map(|(_, name)| name.to_owned()).collect(), last_part);
 }

@@ -1,16 +1,14 @@
-//! Compatibility with every release: its data opens, and its interfaces still exist. README.md describes the files.
+//! The data of every release opens, and the last release's interfaces still exist. README.md describes the files.
 
 mod archive;
+mod changelog;
+mod cluster;
+mod crash;
 mod data;
 mod http;
 mod interfaces;
 mod naming;
 mod outputs;
-mod rust_client;
-#[path = "86b1b5a/rust_client.rs"]
-mod rust_client_level_3;
-#[path = "f8ea26d5/rust_client.rs"]
-mod rust_client_level_4;
 
 use std::collections::BTreeSet;
 use std::fs::File;
@@ -29,6 +27,10 @@ const LEVEL_2: &str = "3854503";
 pub const LEVEL_3: &str = "86b1b5a";
 /// The commit that released feature level 4.
 pub const LEVEL_4: &str = "f8ea26d5";
+/// The commit that released feature level 5.
+pub const LEVEL_5: &str = "8ed3876b";
+/// The only release whose names are pinned.
+const LAST_RELEASE: &str = LEVEL_5;
 
 /// An interface, with one line for each name.
 type Names = BTreeSet<String>;
@@ -37,32 +39,30 @@ fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/released")
 }
 
-fn read(release: &str, file: &str) -> String {
-    std::fs::read_to_string(root().join(release).join(file)).expect("the release has this file")
+/// Reads a file of the last release.
+fn read(file: &str) -> String {
+    std::fs::read_to_string(root().join(LAST_RELEASE).join(file)).expect("the release has this file")
 }
 
-/// Returns the names that each release pinned in `file`. With `PIN_RELEASE` set, first pins `current` for that release.
-fn pinned(file: &str, current: &Names) -> Vec<(String, Names)> {
+/// Returns the names that the last release pinned in `file`. With `PIN_RELEASE` set, first pins `current` for that release.
+fn pinned(file: &str, current: &Names) -> Names {
     if let Some(release) = std::env::var_os("PIN_RELEASE") {
         let lines: String = current.iter().map(|line| format!("{line}\n")).collect();
         std::fs::write(root().join(release).join(file), lines).expect("the release's directory exists");
     }
-    let directories = std::fs::read_dir(root()).expect("tests/released").map(|entry| entry.expect("an entry").path());
-    let releases: Vec<_> = directories
-        .filter(|directory| directory.join(file).exists())
-        .filter_map(|directory| Some(directory.file_name()?.to_str()?.to_owned()))
-        .map(|release| (release.clone(), read(&release, file).lines().map(str::to_owned).collect()))
-        .collect();
-    assert!(releases.iter().any(|(release, _)| release == LEVEL_4), "the last release does not pin {file}");
-    releases
+    read(file).lines().map(str::to_owned).collect()
 }
 
-/// Fails if a name that a release pinned in `file` is not in `current`.
-fn assert_none_removed(file: &str, current: &Names) {
-    for (release, names) in pinned(file, current) {
-        let removed: Vec<&String> = names.difference(current).collect();
-        assert!(removed.is_empty(), "{release}/{file}: removed or changed: {removed:#?}");
-    }
+/// Fails if a line that the last release pinned in `file` is not in `current`, unless the changelog mentions its name.
+fn assert_none_removed(file: &str, current: &Names, name_of: fn(&str) -> &str) {
+    let released = pinned(file, current);
+    changelog::assert_mentions(file, released.difference(current).map(|line| (line.as_str(), name_of(line))));
+}
+
+/// Returns the last part of the dotted name with which a line begins.
+fn last_part(line: &str) -> &str {
+    let name = line.split([' ', '(']).next().unwrap_or(line);
+    name.rsplit('.').next().unwrap_or(name).trim_end_matches("[]")
 }
 
 fn extract(release: &str, file: &str, directory: &Path) {
@@ -77,10 +77,12 @@ fn unpack(release: &str) -> tempfile::TempDir {
     directory
 }
 
-/// Unpacks a release's `dev.zip` into `directory`, and starts its node. A single node can run on any port.
+/// Unpacks a release's `dev.zip` into `directory`, starts its node, and waits for the newest level.
 pub fn start_dev(release: &str, directory: &Path, port: u16) -> Dev {
     extract(release, "dev.zip", directory);
-    Dev::start_with(&directory.join("dev"), port, &["--nodes", "1", "--bare"])
+    let dev = Dev::start_with(&directory.join("dev"), port, &["--nodes", "1", "--bare"]);
+    cluster::wait_for_newest_level(directory, &format!("127.0.0.1:{port}"));
+    dev
 }
 
 /// Builds a command that runs the binary in `directory`. Spaces separate the arguments.

@@ -2,47 +2,40 @@
 //!
 //! A transcript has one block for each command: `$ ARGUMENTS`, then `exit CODE` unless the code is 0, then the JSON keys
 //! with their types, or the CSV heading. Keys that an earlier block lists for the same subcommand are not repeated.
+//!
+//! Ids are sequences, and a later level may emit more events. So `$ NAME=POINTER ARGUMENTS` saves the value at a JSON
+//! pointer in the output, and `$NAME` inserts it into a later command or page.
 
+use std::collections::BTreeMap;
 use std::path::Path;
-use std::time::{Duration, Instant};
 
-use counterfoil::client::{Client, ClientOptions};
-use counterfoil_devcluster::demo;
 use serde_json::Value;
 
-use super::{LEVEL_2, LEVEL_3, LEVEL_4, Names, counterfoil, http, json_keys, json_values, read, start_dev, unpack};
-use crate::support::dev::{Dev, free_ports};
+use super::{
+    LAST_RELEASE, Names, changelog, counterfoil, http, json_keys, json_values, last_part, read, start_dev, unpack,
+};
+use crate::support::dev::free_ports;
 
-/// The first sequence of each command in the level 2 transcript that creates work orders or purchases.
-const LEVEL_2_CREATIONS: [u64; 4] = [70, 81, 85, 98];
-const HEARTBEATS_TIMEOUT: Duration = Duration::from_secs(60);
+/// The saved values, by their names with the `$`.
+type Variables = BTreeMap<String, String>;
 
-/// Translates the ids of work orders and purchases in a command. They are sequences, and later levels emit more events.
-/// `created` has the released and the actual first sequence of each command that has created some.
-fn with_actual_ids(command: &str, created: &[(u64, u64)]) -> String {
-    let mut words: Vec<String> = command.split(' ').map(str::to_owned).collect();
-    for index in 2..words.len() {
-        let is_id = ["work-order", "purchase"].contains(&words[index - 2].as_str()) || words[index - 1] == "--purchase";
-        let Some(id) = words[index].parse::<u64>().ok().filter(|_| is_id) else { continue };
-        if let Some((released, actual)) = created.iter().rfind(|(released, _)| *released <= id) {
-            words[index] = (actual + id - released).to_string();
-        }
-    }
-    words.join(" ")
+fn expand(text: &str, variables: &Variables) -> String {
+    // `$PLANNED` must be replaced before `$PLAN`.
+    variables.iter().rev().fold(text.to_owned(), |text, (name, value)| text.replace(name, value))
 }
 
-/// Runs the commands of `transcript` in order, and checks that nothing is missing from their output. `creations` has
-/// the released first sequences of the commands that create the work orders and purchases that it refers to.
-/// Returns each of them with its actual sequence.
-pub fn assert_transcript(transcript: &str, creations: &[u64], directory: &Path, endpoints: &str) -> Vec<(u64, u64)> {
-    let (mut created, mut newest) = (Vec::new(), 0);
+/// Runs the commands of `transcript` in order, and checks that nothing is missing from their output.
+fn assert_transcript(transcript: &str, directory: &Path, endpoints: &str) -> Variables {
+    let mut variables = Variables::new();
+    let mut removed = Vec::new();
     for block in transcript.split("$ ").skip(1) {
         let mut lines = block.lines().peekable();
-        let command = with_actual_ids(lines.next().expect("a command"), &created);
-        // The level 2 transcript watches the events of the earlier commands.
-        let command = &command.replace("--from 1 --to 140", &format!("--from 1 --to {newest}"));
+        let line = lines.next().expect("a command");
+        let (first_word, rest) = line.split_once(' ').expect("several words");
+        let saved = first_word.split_once('=');
+        let command = expand(if saved.is_some() { rest } else { line }, &variables);
         let code = lines.next_if(|line| line.starts_with("exit ")).and_then(|line| line["exit ".len()..].parse().ok());
-        let output = counterfoil(directory, endpoints, command).output().expect("the binary runs");
+        let output = counterfoil(directory, endpoints, &command).output().expect("the binary runs");
         assert_eq!(output.status.code(), code.or(Some(0)), "{command}: {}", String::from_utf8_lossy(&output.stderr));
         if command.ends_with("--output csv") {
             // New columns may follow the released ones.
@@ -51,22 +44,14 @@ pub fn assert_transcript(transcript: &str, creations: &[u64], directory: &Path, 
             continue;
         }
         let values = json_values(&output.stdout);
-        let sequence = values.first().and_then(|value| value["position"]["sequence"].as_u64());
-        newest = sequence.unwrap_or_default().max(newest);
-        if command.contains("work-order create") || command.contains("plan firm") {
-            created.extend(creations.get(created.len()).copied().zip(sequence));
+        if let Some((name, pointer)) = saved {
+            variables.insert(format!("${name}"), values[0].pointer(pointer).expect("the saved value").to_string());
         }
-        let mut removed = missing_keys(lines.collect(), &values);
-        // A node reports φ only after several heartbeats from the current leader or its followers.
-        let deadline = Instant::now() + HEARTBEATS_TIMEOUT;
-        while !removed.is_empty() && command.starts_with("ctl cluster status") && Instant::now() < deadline {
-            std::thread::sleep(Duration::from_millis(100));
-            let output = counterfoil(directory, endpoints, command).output().expect("the binary runs");
-            removed = missing_keys(removed, &json_values(&output.stdout));
-        }
-        assert!(removed.is_empty(), "{command}: removed or changed: {removed:#?}");
+        let missing = missing_keys(lines.collect(), &values);
+        removed.extend(missing.into_iter().map(|key| (format!("{command}: {key}"), last_part(key))));
     }
-    created
+    changelog::assert_mentions("outputs.txt", removed.iter().map(|(line, name)| (line.as_str(), *name)));
+    variables
 }
 
 /// Returns the lines of a transcript whose key is not in `values`, or has another type there.
@@ -80,41 +65,11 @@ fn missing_keys<'a>(mut lines: Vec<&'a str>, values: &[Value]) -> Vec<&'a str> {
 }
 
 #[test]
-fn level_2_outputs_and_pages_still_exist() {
-    let directory = unpack(LEVEL_2);
+fn released_outputs_and_pages_still_exist() {
+    let directory = unpack(LAST_RELEASE);
     let port = free_ports();
-    // The transcript needs exactly the released demo data.
-    let mut dev = Dev::start_with(&directory.path().join("dev"), port, &["--bare"]);
-    tokio::runtime::Runtime::new().expect("a runtime").block_on(async {
-        let client = Client::new(&dev.endpoints().collect::<Vec<_>>(), ClientOptions::default()).expect("a client");
-        demo::fill_exchange(&client).await.expect("the demo data is loaded");
-    });
-    let endpoints = dev.endpoints().collect::<Vec<_>>().join(",");
-    let created = assert_transcript(&read(LEVEL_2, "outputs.txt"), &LEVEL_2_CREATIONS, directory.path(), &endpoints);
-    // The pages refer to objects that the transcript creates, including its first work order.
-    let (released, actual) = created[0];
-    let pages =
-        read(LEVEL_2, "http-pages.txt").replace(&format!("/work-orders/{released}"), &format!("/work-orders/{actual}"));
-    http::assert_routes(port, &pages);
+    let mut dev = start_dev(LAST_RELEASE, directory.path(), port);
+    let variables = assert_transcript(&read("outputs.txt"), directory.path(), &format!("127.0.0.1:{port}"));
+    http::assert_routes(port, &expand(&read("http-pages.txt"), &variables));
     dev.stop();
-}
-
-/// The transcript runs on the release's own ledger, and so at its level. Its ids therefore need no translation.
-fn assert_outputs_and_pages(release: &str) {
-    let directory = unpack(release);
-    let port = free_ports();
-    let mut dev = start_dev(release, directory.path(), port);
-    assert_transcript(&read(release, "outputs.txt"), &[], directory.path(), &format!("127.0.0.1:{port}"));
-    http::assert_routes(port, &read(release, "http-pages.txt"));
-    dev.stop();
-}
-
-#[test]
-fn level_3_outputs_and_pages_still_exist() {
-    assert_outputs_and_pages(LEVEL_3);
-}
-
-#[test]
-fn level_4_outputs_and_pages_still_exist() {
-    assert_outputs_and_pages(LEVEL_4);
 }
