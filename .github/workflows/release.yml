@@ -9,18 +9,18 @@ permissions:
 
 jobs:
   release:
-    # The package requires the build machine's C library version or newer.
-    runs-on: ubuntu-22.04
+    # The package requires the build machine's C library version or newer, so this is the oldest supported runner.
+    runs-on: ubuntu-24.04
     timeout-minutes: 240
     permissions:
       contents: write
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Check that the tag names this version
         run: test "$GITHUB_REF_NAME" = "v$(cargo pkgid --locked --package counterfoil | sed 's/.*[#@]//')"
-      - uses: actions/setup-python@v5
+      - uses: actions/setup-python@v7
         with:
-          python-version: "3.13"
+          python-version: "3.14"
       - run: rustup component add llvm-tools
       - run: cargo install --locked cargo-deb
       - name: Build the static binary and its image
