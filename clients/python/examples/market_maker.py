@@ -16,7 +16,7 @@ from datetime import datetime, timedelta, timezone
 from decimal import Decimal
 
 from counterfoil import AsyncClient, AsyncSession, RequestRefused
-from counterfoil.messages import CancelSessionAfter, Market, MassQuote, Quote, Rejection, SetQuoteProtection
+from counterfoil.messages import CancelSessionAfter, ExecutionKind, Market, MassQuote, Quote, Rejection, SetQuoteProtection
 
 SIZE = Decimal(10)
 # Distance of each quote from the price, in ticks.
@@ -62,7 +62,8 @@ class MarketMaker:
     async def follow_fills(self, from_sequence: int) -> None:
         async for execution in self.client.watch_executions(account_id=self.account_id, from_sequence=from_sequence):
             if fill := execution.fill:
-                print(f"trade {fill.trade_id}: {fill.side.name.lower()} {fill.quantity} at {fill.price}", flush=True)
+                what = "cancelled trade" if execution.kind is ExecutionKind.TRADE_CANCELLED else "trade"
+                print(f"{what} {fill.trade_id}: {fill.side.name.lower()} {fill.quantity} at {fill.price}", flush=True)
                 self.has_changed.set()
 
     async def quote(self) -> None:
@@ -110,7 +111,7 @@ async def main() -> None:
     parser.add_argument("--traded-max", type=Decimal, default=Decimal(100_000), help="limit of the turnover per second")
     parser.add_argument("--seconds", type=float, default=60)
     arguments = parser.parse_intermixed_args()
-    async with AsyncClient(arguments.endpoints, api_level=5) as client:
+    async with AsyncClient(arguments.endpoints) as client:
         markets = [await client.get_market(symbol=symbol) for symbol in arguments.symbols]
         maker = MarketMaker(client, arguments.account, markets, arguments.price)
         with suppress(asyncio.TimeoutError):

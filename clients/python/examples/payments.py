@@ -87,7 +87,7 @@ class Payments:
 
 
 def main() -> None:
-    with Client(sys.argv[1], api_level=5) as ledger:
+    with Client(sys.argv[1]) as ledger:
         payments = Payments(ledger, sys.argv[2] if len(sys.argv) > 2 else ":memory:")
         print(f"finished {payments.resume()} steps of the last run")
 

@@ -66,7 +66,7 @@ def show(ledger: Client, when: str) -> None:
 
 
 def main() -> None:
-    with Client(sys.argv[1], api_level=5) as ledger:
+    with Client(sys.argv[1]) as ledger:
         set_up(ledger)
         ledger.execute(ReceiveStock(location_id=STORE, asset_id=BOARD, quantity="50.5", from_account_id=SUPPLIER))
         ledger.execute(ReceiveStock(location_id=STORE, asset_id=SCREW, quantity=200, from_account_id=SUPPLIER))

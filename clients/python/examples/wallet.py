@@ -103,7 +103,7 @@ class Wallet:
 
 
 def main(endpoints: str) -> None:
-    with Client(endpoints, api_level=5) as ledger:
+    with Client(endpoints) as ledger:
         wallet = Wallet(ledger)
         wallet.set_up()
         for customer in ("ann", "bookshop", "hotel"):

@@ -54,17 +54,11 @@ class FakeNode(
         self.session: Callable[[Iterator[Any]], Iterator[Any]] = self.respond_to_all
         self.list_positions: Callable[[], bytes] = bytes
         self.leader = ""
-        # The cluster's feature level, and the newest level that the node supports.
-        self.level = 4
-        self.level_known = 4
-        # The level that the node reaches when a linearizable read makes it catch up.
-        self.committed_level = 0
-        self.status_calls = 0
         self.ledgers: list[str] = []
         self.clusters: list[str] = []
-        # The API level that each batch and session declared, and the warnings of their responses.
+        # The declarations of each batch and session.
         self.api_levels: list[str | None] = []
-        self.warnings: list[str] = []
+        self.fine_prices: list[str | None] = []
         # The statuses for the open `Health/Watch` calls to send, one queue per call. None ends a call.
         self.health_watches: list[queue.SimpleQueue[int | None]] = []
         self.health_checks = 0
@@ -120,8 +114,10 @@ class FakeNode(
         self._begin_response(context, () if named else (("counterfoil-ledger-id", LEDGER),))
 
     def _begin_response(self, context: grpc.ServicerContext, metadata: tuple[tuple[str, str], ...]) -> None:
-        self.api_levels.append(dict(context.invocation_metadata()).get("counterfoil-api-level"))
-        context.send_initial_metadata((*metadata, *(("counterfoil-warning", text) for text in self.warnings)))
+        declarations = dict(context.invocation_metadata())
+        self.api_levels.append(declarations.get("counterfoil-api-level"))
+        self.fine_prices.append(declarations.get("counterfoil-fine-prices"))
+        context.send_initial_metadata(metadata)
 
     def Submit(self, request: Any, context: grpc.ServicerContext) -> Any:  # noqa: N802
         try:
@@ -141,17 +137,10 @@ class FakeNode(
             yield respond(request)
 
     def GetStatus(self, request: Any, context: grpc.ServicerContext) -> Any:  # noqa: N802
-        self.status_calls += 1
-        return cluster_pb2.GetStatusResponse(
-            leader_endpoint=self.leader, feature_level=self.level, feature_level_known=self.level_known
-        )
+        return cluster_pb2.GetStatusResponse(leader_endpoint=self.leader)
 
     def ListAssets(self, request: Any, context: grpc.ServicerContext) -> Any:  # noqa: N802
-        self.level = max(self.level, self.committed_level)
         return queries_pb2.ListAssetsResponse()
-
-    def ListBalances(self, request: Any, context: grpc.ServicerContext) -> Any:  # noqa: N802
-        return queries_pb2.ListBalancesResponse()
 
     def GetAsset(self, request: Any, context: grpc.ServicerContext) -> Any:  # noqa: N802
         return queries_pb2.GetAssetResponse(asset=queries_pb2.Asset(asset_id=request.asset_id, code="USD", scale=2))

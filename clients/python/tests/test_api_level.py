@@ -1,29 +1,21 @@
-"""The declaration of an API level, its check against the cluster's feature level, and the nodes' warnings."""
+"""The declaration of an API level."""
 
 from __future__ import annotations
 
-import warnings
 from collections.abc import Callable
+from pathlib import Path
 from typing import Any
 
 import grpc
 import pytest
-from cluster import DevCluster
+from cluster import Cluster
 from fake_node import FakeNode
 
 from counterfoil import Client, RequestRefused
 from counterfoil import messages as m
-from counterfoil.v1 import cluster_pb2
 
 ORDER = m.NewOrder(account_id=1, market_id=1)
-STATUS = cluster_pb2.GetStatusRequest()
-
-
-@pytest.fixture
-def node(fake_node: Callable[[], FakeNode], monkeypatch: pytest.MonkeyPatch) -> FakeNode:
-    """Returns a node of version 0.3.0, which ignores the declaration."""
-    monkeypatch.delenv("COUNTERFOIL_API_LEVEL", raising=False)
-    return fake_node()
+VARIABLE = "COUNTERFOIL_API_LEVEL"
 
 
 def execute_in_session(client: Client) -> None:
@@ -31,81 +23,53 @@ def execute_in_session(client: Client) -> None:
         session.send(ORDER).result()
 
 
-@pytest.mark.parametrize(
-    ("option", "variable", "sent"), [(None, None, None), (None, "", None), (None, "3", "3"), (4, "3", "4"), (4, "junk", "4")]
-)
-def test_the_option_precedes_the_environment(
-    node: FakeNode, monkeypatch: pytest.MonkeyPatch, option: int | None, variable: str | None, sent: str | None
+@pytest.mark.parametrize(("option", "variable", "sent"), [(None, "", "5"), (None, "6", "6"), (5, "6", "5"), (6, "junk", "6")])
+def test_the_client_always_declares_a_level_and_fine_prices(
+    fake_node: Callable[[], FakeNode], monkeypatch: pytest.MonkeyPatch, option: int | None, variable: str, sent: str
 ) -> None:
-    if variable is not None:
-        monkeypatch.setenv("COUNTERFOIL_API_LEVEL", variable)
+    monkeypatch.setenv(VARIABLE, variable)
+    node = fake_node()
     with Client(node.endpoint, api_level=option) as client:
         client.execute(ORDER)
-        client.execute(ORDER)
-        assert node.status_calls == (0 if sent is None else 1)
         execute_in_session(client)
-    assert node.api_levels == [sent] * 3
+    assert (node.api_levels, node.fine_prices) == ([sent] * 2, ["1"] * 2)
 
 
-@pytest.mark.parametrize("level", [0, 2, 6, True, 4.0, "4"])
+@pytest.mark.parametrize("level", [3, 4])
+def test_an_old_level_is_refused_with_the_upgrade_step(level: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    with pytest.raises(ValueError, match=r"invalid api_level .*Before you upgrade to 0\.5\.0"):
+        Client(api_level=level)
+    monkeypatch.setenv(VARIABLE, str(level))
+    with pytest.raises(ValueError, match=rf"invalid {VARIABLE} .*Before you upgrade to 0\.5\.0"):
+        Client()
+
+
+@pytest.mark.parametrize("level", [0, 7, True, 5.0, "5"])
 def test_an_invalid_option_is_refused(level: Any) -> None:
     with pytest.raises(ValueError, match="invalid api_level"):
         Client(api_level=level)
 
 
-@pytest.mark.parametrize("text", ["0", "2", "6", "4.0", " 4", "newest"])
+@pytest.mark.parametrize("text", ["0", "7", "5.0", " 5", "newest"])
 def test_an_invalid_variable_is_refused(text: str, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setenv("COUNTERFOIL_API_LEVEL", text)
-    with pytest.raises(ValueError, match="invalid COUNTERFOIL_API_LEVEL"):
+    monkeypatch.setenv(VARIABLE, text)
+    with pytest.raises(ValueError, match=f"invalid {VARIABLE}"):
         Client()
 
 
-@pytest.mark.parametrize(
-    "request_of",
-    [
+def test_a_held_cluster_refuses_a_program_that_needs_a_higher_level(binary: str, tmp_path: Path) -> None:
+    requests: list[Callable[[Client], object]] = [
         lambda client: client.execute(ORDER),
-        lambda client: list(client.list_balances(account_id=1)),
+        lambda client: list(client.list_assets()),
         lambda client: next(iter(client.watch(from_sequence=1))),
         execute_in_session,
-    ],
-)
-def test_a_level_above_the_clusters_is_refused(node: FakeNode, request_of: Callable[[Client], object]) -> None:
-    with Client(node.endpoint, api_level=5) as client:
-        with pytest.raises(RequestRefused, match="API level 5 is declared, but the cluster is at feature level 4") as caught:
-            request_of(client)
-        assert (caught.value.status, caught.value.reason) == (grpc.StatusCode.FAILED_PRECONDITION, "LEVEL_TOO_LOW")
-        assert node.api_levels == []
-        assert client.stubs.cluster.GetStatus(STATUS).feature_level == 4
-
-
-def test_an_upgrade_is_noticed_on_a_node_that_lags(node: FakeNode) -> None:
-    node.level_known = 5
-    with Client(node.endpoint, api_level=5) as client:
-        with pytest.raises(RequestRefused, match="API level 5"):
-            client.execute(ORDER)
-        node.committed_level = 5
-        client.execute(ORDER)
-    # The first two requests are the empty batches that wait for a leader.
-    assert node.api_levels == [None, None, "5"]
-
-
-def test_each_warning_is_issued_once(node: FakeNode) -> None:
-    with Client(node.endpoint) as client, warnings.catch_warnings(record=True) as issued:
-        warnings.simplefilter("always", UserWarning)
-        for texts in ([], ["first"], ["first", "second"], ["second"]):
-            node.warnings = texts
-            client.execute(ORDER)
-        node.warnings = ["first", "third"]
-        execute_in_session(client)
-    assert [str(warning.message) for warning in issued if warning.category is UserWarning] == ["first", "second", "third"]
-
-
-@pytest.mark.parametrize(("level", "state"), [(3, "FROZEN"), (None, "DEBITS_FROZEN"), (5, "DEBITS_FROZEN")])
-def test_a_node_applies_the_declared_level(cluster: DevCluster, level: int | None, state: str) -> None:
-    name = f"levels:declared-{level}"
-    cluster.ctl("account", "open", name, "--type", "liability")
-    cluster.ctl("account", "freeze", name, "--side", "debit")
-    with Client(cluster.endpoints, api_level=level) as client:
-        account = client.get_account(account_id=name).account
-    assert account is not None
-    assert account.state is m.AccountState[state]
+    ]
+    with Cluster(binary, tmp_path, size=1, settings=["cluster.hold_level=5"]) as cluster:
+        with Client(cluster.endpoints) as client:
+            client.execute(m.CreateAccount(account_id=1))
+        with Client(cluster.endpoints, api_level=6) as client:
+            assert client.get_status().feature_level == 5
+            for request in requests:
+                with pytest.raises(RequestRefused) as caught:
+                    request(client)
+                assert (caught.value.status, caught.value.reason) == (grpc.StatusCode.FAILED_PRECONDITION, "LEVEL_TOO_LOW")

@@ -95,6 +95,18 @@ def test_a_cancelled_trade_is_omitted(connect: Connect, client: Client) -> None:
     assert [it["amount"] for it in ann.fetch_my_trades() + ann.fetch_trades(SYMBOL)] == [2, 2]
 
 
+def test_a_market_with_price_decimals(connect: Connect, client: Client) -> None:
+    terms = m.CreateMarket(symbol="FINE", base_asset_id="AAPL", quote_asset_id="USD", fee_account_id=2, price_decimals=2)
+    client.execute(terms)
+    ann, bob = connect(uid=1001), connect(uid=1002)
+    assert ann.load_markets()["FINE"]["precision"]["price"] == 0.0001
+    ann.create_limit_buy_order("FINE", 200, 0.4321)
+    assert fields(bob.create_market_sell_order("FINE", 100), "cost average") == [43.21, 0.4321]
+    assert bob.fetch_order_book("FINE")["bids"] == [[0.4321, 100]]
+    prices = [bob.fetch_ticker("FINE")["last"], bob.fetch_ohlcv("FINE")[0][4], bob.fetch_trades("FINE")[0]["price"]]
+    assert [*prices, bob.fetch_my_trades("FINE")[0]["price"]] == [0.4321] * 4
+
+
 def test_failures_are_ccxt_exceptions(connect: Connect) -> None:
     ann, bob = connect(uid="1001"), connect(uid="1002")
     bid = ann.create_limit_buy_order(SYMBOL, 1, 100, {"clientOrderId": "taken"})

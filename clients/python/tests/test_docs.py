@@ -35,7 +35,7 @@ def cluster(binary: str, tmp_path: Path) -> Iterator[DevCluster]:
 def test_the_examples_run(cluster: DevCluster, capsys: pytest.CaptureFixture[str]) -> None:
     examples = re.findall(r"^```python\n(.*?)^```", PAGE.read_text(), re.MULTILINE | re.DOTALL)
     order = messages.NewOrder(account_id=1001, market_id=1, side=messages.Side.BUY, quantity=1, limit_price=1)
-    with BriefClient(cluster.endpoints, api_level=5) as ledger:
+    with BriefClient(cluster.endpoints) as ledger:
         # Names that the examples use without defining them.
         names = {**vars(messages), **vars(counterfoil), "ledger": ledger, "orders": [order] * 3}
         names["journal"] = type("Journal", (), {"write": print})

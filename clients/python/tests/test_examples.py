@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import importlib
+import re
 import subprocess
 import sys
 from decimal import Decimal
@@ -13,7 +14,7 @@ import pytest
 from cluster import DevCluster
 
 from counterfoil import Client, Command
-from counterfoil.messages import NewOrder, Side
+from counterfoil.messages import CancelTrade, CorrectTrade, NewOrder, Side
 
 EXAMPLES = Path(__file__).resolve().parents[1] / "examples"
 
@@ -63,8 +64,18 @@ def test_stock_clerk(cluster: DevCluster) -> None:
     assert "a shelf's materials cost 10.48 USD" in output
 
 
-def test_events_to_pandas(cluster: DevCluster) -> None:
-    assert "'USD': Decimal('0.00')" in run("events_to_pandas.py", cluster.endpoints)
+def test_events_to_pandas(binary: str, tmp_path: Path) -> None:
+    with DevCluster(binary, tmp_path / "data", size=1) as cluster, Client(cluster.endpoints) as client:
+        for price in ("101.11", "102.22", "103.33"):
+            for account_id, side in ((1001, Side.BUY), (1002, Side.SELL)):
+                client.execute(NewOrder(account_id=account_id, market_id=1, side=side, quantity=1, limit_price=price))
+        _, cancelled, corrected = client.list_trades(market_id=1)
+        client.execute(CancelTrade(trade_id=cancelled.trade_id))
+        client.execute(CorrectTrade(trade_id=corrected.trade_id, price="104.44"))
+        output = run("events_to_pandas.py", cluster.endpoints)
+    _, _, trades = output.partition("sum of each asset")
+    assert "'USD': Decimal('0.00')" in trades
+    assert re.findall(r" 1 +(10\d\.\d\d) ", trades) == ["101.11", "104.44"]
 
 
 def test_market_maker(cluster: DevCluster, client: Client) -> None:
@@ -76,6 +87,7 @@ def test_market_maker(cluster: DevCluster, client: Client) -> None:
         next(book for book in books if book.best_ask and book.best_ask.price == Decimal("200.05"))
         client.execute(NewOrder(account_id=1002, market_id=2, side=Side.BUY, quantity=4, limit_price="200.05"))
         next(book for book in books if [(it.price, it.quantity) for it in book.asks[:1]] == [(Decimal("200.10"), Decimal(10))])
+        client.execute(CancelTrade(trade_id=next(client.list_trades(market_id=2, descending=True)).trade_id))
         output = maker.stdout.read()
     assert maker.returncode == 0
-    assert ": sell 4 at 200.05\ncancelled 2 quotes\n" in output
+    assert re.search(r"\ntrade (\d+): sell 4 at 200.05\ncancelled trade \1: sell 4 at 200.05\ncancelled 2 quotes\n", output)

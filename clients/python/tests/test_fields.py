@@ -37,19 +37,12 @@ def codec() -> Codec:
     return Codec(facts)
 
 
-@pytest.mark.filterwarnings("error")
 @pytest.mark.parametrize(("message", "field"), SPECIAL_ZEROS)
 def test_only_the_integer_zero_selects_a_special_meaning(message: str, field: str) -> None:
     kind = getattr(messages, message)
     for zero in (Decimal("0.00"), Decimal(0), Decimal("-0"), "0", "0.00", "0e5", messages.Balance().available):
-        problem = rf"{message}\.{field} is .*zero means"
-        if message in ("PostPending", "AmendOrder", "CorrectTrade"):
-            with pytest.raises(ValueError, match=problem):
-                kind(**{field: zero})
-        else:
-            with pytest.warns(UserWarning, match=problem) as caught:
-                assert kind(**{field: zero}) == kind()
-            assert caught[0].filename == __file__
+        with pytest.raises(ValueError, match=rf"{message}\.{field} is .*zero means"):
+            kind(**{field: zero})
     for wrong in (False, 0.0, None):
         with pytest.raises(TypeError):
             kind(**{field: wrong})
@@ -57,7 +50,6 @@ def test_only_the_integer_zero_selects_a_special_meaning(message: str, field: st
     assert dataclasses.replace(pickle.loads(pickle.dumps(kind()))) == kind()
 
 
-@pytest.mark.filterwarnings("error")
 def test_an_unset_amount_can_be_copied_from_a_response(codec: Codec) -> None:
     order = codec.decode(queries_pb2.Order())
     assert NewOrder(stop_price=order.stop_price, display_quantity=order.display_quantity) == NewOrder()

@@ -72,7 +72,7 @@ def test_quotes_through_failovers(binary: str, tmp_path: Path) -> None:
     with Cluster(binary, tmp_path / "cluster") as cluster, (tmp_path / "output").open("w") as output:
         cluster.leader()
         endpoints = ",".join(cluster.endpoint(node) for node in cluster.members)
-        with Client(endpoints, api_level=5) as client:
+        with Client(endpoints) as client:
             create_markets(client)
             arguments = [f"--account={MAKER}", "--price=100", "--traded-max=15000", f"--seconds={SECONDS + 120}"]
             # A wrong checksum is a warning.

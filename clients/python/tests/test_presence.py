@@ -1,4 +1,4 @@
-"""At API level 5, a zero differs from an omitted field."""
+"""A zero differs from an omitted field."""
 
 from __future__ import annotations
 
@@ -12,7 +12,9 @@ from counterfoil import Command
 from counterfoil.codec import Codec
 from counterfoil.facts import Facts
 from counterfoil.messages import (
+    AssetKind,
     Capacity,
+    CreateAsset,
     DayCapacity,
     DefineItem,
     PostPending,
@@ -31,10 +33,10 @@ from counterfoil.messages import (
 from counterfoil.v1 import commands_pb2
 
 
-def encode(body: Any, api_level: int | None = 5) -> Any:
+def encode(body: Any) -> Any:
     facts = Facts()
     facts.learn("scale", 1, 2)
-    command = Codec(facts, api_level).encode_command(Command(body))
+    command = Codec(facts).encode_command(Command(body))
     return getattr(command, command.WhichOneof("body"))
 
 
@@ -44,11 +46,8 @@ def cleared(body: Any) -> list[str]:
 
 def test_only_an_omitted_amount_is_the_full_amount() -> None:
     assert encode(PostPending(transfer_key="a")).full_amount
-    assert not encode(PostPending(transfer_key="a"), None).full_amount
     with pytest.raises(ValueError, match="omit it for the full amount"):
         encode(PostPending(transfer_key="a", amount=0))
-    with pytest.warns(UserWarning, match="means the full amount"):
-        assert not encode(PostPending(transfer_key="a", amount=0), None).full_amount
 
 
 def test_only_a_given_zero_clears_a_setting() -> None:
@@ -56,7 +55,6 @@ def test_only_a_given_zero_clears_a_setting() -> None:
     assert cleared(cap) == cleared(dataclasses.replace(pickle.loads(pickle.dumps(cap)))) == []
     reset = dataclasses.replace(cap, allowed=False, credit_limit=0)
     assert cleared(reset) == ["allowed", "credit_limit"]
-    assert not encode(reset, None).HasField("clear")
     bands = PriceBands(static_band=5)
     assert cleared(SetPriceBands(market_id=1, bands=pickle.loads(pickle.dumps(bands)))) == []
     assert cleared(SetPriceBands(market_id=1, bands=PriceBands(static_band=0, auction_seconds=0))) == [
@@ -78,6 +76,17 @@ def test_every_kind_of_setting_distinguishes_zero_from_an_omission() -> None:
     assert cleared(SetWorkCentre(plant_id=1, capacity=Capacity(seconds_per_day=0))) == ["seconds_per_day"]
     # An optional field sends its zero.
     assert cleared(SetRateLimits(principal="ann", limits=RateLimits(reads_per_second=0))) == []
+
+
+def test_a_currency_requires_a_scale() -> None:
+    franc = CreateAsset(code="CHF", kind=AssetKind.CURRENCY)
+    for body in (franc, pickle.loads(pickle.dumps(franc)), dataclasses.replace(franc, code="EUR")):
+        with pytest.raises(ValueError, match=r"CreateAsset\.scale is required for a currency"):
+            encode(body)
+    assert encode(dataclasses.replace(franc, scale=2)).scale == 2
+    yen = encode(dataclasses.replace(franc, code="JPY", scale=0))
+    assert encode(Codec(Facts()).decode(yen)) == yen
+    assert encode(CreateAsset(code="AAPL", kind=AssetKind.SECURITY)).scale == 0
 
 
 def test_a_decoded_setting_has_its_plain_type() -> None:

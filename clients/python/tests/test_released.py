@@ -1,4 +1,4 @@
-"""The public names of every released version of the package still exist, with the same parameters.
+"""The public names of the previous release still exist, with the same parameters, unless the changelog names their removal.
 
 `PIN_RELEASE=COMMIT pytest tests/test_released.py` records the current names for a new release.
 """
@@ -7,6 +7,7 @@ import dataclasses
 import enum
 import inspect
 import os
+import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -14,7 +15,8 @@ from typing import Any
 import counterfoil
 from counterfoil import errors, ids, messages, times
 
-RELEASES = Path(__file__).resolve().parents[3] / "tests" / "released"
+ROOT = Path(__file__).resolve().parents[3]
+RELEASES = ROOT / "tests" / "released"
 
 
 def parameters(path: str, function: Any) -> Iterator[str]:
@@ -52,11 +54,27 @@ def public_names() -> set[str]:
     return names
 
 
+def undocumented(removed: set[str], notes: str) -> set[str]:
+    """Returns the removed names that `notes` does not quote, as `Class.member` or `Class.method(parameter)`.
+
+    A name that is quoted also excuses its members and parameters.
+    """
+    names = {line: re.sub(r"^[a-z]+\.| at \d+$", "", line) for line in removed}
+    quoted = [name for name in names.values() if f"`{name}`" in notes]
+    return {line for line, name in names.items() if not any(re.match(rf"{re.escape(it)}($|[.(])", name) for it in quoted)}
+
+
+def test_only_a_quoted_removal_is_excused() -> None:
+    removed = {"messages.Old", "messages.Old.field", "messages.Older", "messages.Kept.field", "Client.watch(depth) at 1"}
+    assert undocumented(removed, "`Old`, `Kept`, `field`, `Client.watch(depth)`") == {"messages.Older", "messages.Kept.field"}
+
+
 def test_no_released_name_is_removed() -> None:
     current = public_names()
     if release := os.environ.get("PIN_RELEASE"):
         (RELEASES / release / "python.txt").write_text("".join(f"{name}\n" for name in sorted(current)))
     pinned = sorted(RELEASES.glob("*/python.txt"))
     assert pinned
+    _, newest_notes, *_ = (ROOT / "CHANGELOG.md").read_text().split("\n## ")
     for file in pinned:
-        assert set(file.read_text().splitlines()) - current == set(), file
+        assert undocumented(set(file.read_text().splitlines()) - current, newest_notes) == set(), file

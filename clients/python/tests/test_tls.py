@@ -10,7 +10,7 @@ import pytest
 from cluster import Cluster
 
 from counterfoil import Client, NoAnswer, Options, Tls
-from counterfoil.messages import AssetKind, CreateAsset
+from counterfoil.messages import AssetKind, CreateAsset, Right, Role, SetRole
 
 KEY = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc"]
 
@@ -22,7 +22,7 @@ def openssl(directory: Path, *arguments: str) -> None:
 @pytest.fixture
 def certificates(tmp_path: Path) -> Path:
     """Returns a directory with a node certificate and a client certificate, each signed by its own CA."""
-    for owner, host in (("node", "IP:127.0.0.1,DNS:node-1.example"), ("client", "DNS:ann")):
+    for owner, host in (("node", "IP:127.0.0.1,DNS:node-1.example"), ("client", "DNS:client")):
         ca = ["-subj", f"/CN={owner}-ca", "-keyout", f"{owner}-ca.key", "-out", f"{owner}-ca.pem"]
         openssl(tmp_path, "req", "-x509", *KEY, "-days", "1", *ca)
         name = ["-subj", f"/CN={owner}", "-addext", f"subjectAltName={host}"]
@@ -37,13 +37,14 @@ def endpoint(binary: str, certificates: Path) -> Iterator[str]:
     """Starts a single-node cluster and returns its client endpoint."""
     files = {"certificate": "node.pem", "key": "node.key", "node_ca": "node-ca.pem", "client_ca": "client-ca.pem"}
     settings = [f"tls.{key}_file={certificates / name}" for key, name in files.items()]
-    with Cluster(binary, certificates / "data", size=1, settings=settings) as cluster:
+    with Cluster(binary, certificates / "data", size=1, settings=[*settings, "cluster.administrator=client"]) as cluster:
         yield cluster.endpoints
 
 
 def test_only_a_client_with_a_certificate_can_connect(endpoint: str, certificates: Path) -> None:
     tls = Tls(ca=certificates / "node-ca.pem", certificate=certificates / "client.pem", key=certificates / "client.key")
     with Client(endpoint, tls=tls) as client:
+        client.execute(SetRole(principal="client", right=Right(role=Role.OPERATOR, everything=True), granted=True))
         client.execute(CreateAsset(asset_id=1, code="USD", scale=2, kind=AssetKind.CURRENCY))
         assert [asset.code for asset in client.list_assets()] == ["USD"]
     with Client(endpoint, options=Options(deadline=1)) as client, pytest.raises(NoAnswer):

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import itertools
-import warnings
 from collections.abc import AsyncIterator, Callable
 from dataclasses import replace
 from decimal import Decimal
@@ -170,7 +169,7 @@ def test_a_book_with_a_depth_verifies_its_checksums(client: Client, market: int)
 def test_market_data_follows_corrections_and_cancellations(cluster: DevCluster, client: Client, market: int) -> None:
     first = trade(client, market, "10")
     books = client.watch_book(market_id=market)
-    candles = client.watch_candles(market_id=market, interval_seconds=WEEK, from_time=1, cancellations=True)
+    candles = client.watch_candles(market_id=market, interval_seconds=WEEK, from_time=1)
     assert next(books).last_price == next(candles).average_price == 10
 
     second = client.execute(m.CorrectTrade(trade_id=first, price="10.20")).trade_id
@@ -183,7 +182,7 @@ def test_market_data_follows_corrections_and_cancellations(cluster: DevCluster, 
     assert next(books).last_price == next(candles).trades == 0
 
     third = trade(client, market, "11")
-    stream = client.watch_trades(market_id=market, from_sequence=first, cancellations=True)
+    stream = client.watch_trades(market_id=market, from_sequence=first)
     assert [(each.trade_id, each.cancelled, stream.next_sequence) for each in itertools.islice(stream, 5)] == [
         (first, False, first + 1),
         (first, True, first + 1),
@@ -191,13 +190,8 @@ def test_market_data_follows_corrections_and_cancellations(cluster: DevCluster, 
         (second, True, second + 1),
         (third, False, third + 1),
     ]
-    plain = client.watch_trades(market_id=market, from_sequence=first)
-    with pytest.warns(UserWarning, match="skipped the cancellation"):
-        assert [each.trade_id for each in itertools.islice(plain, 3)] == [first, second, third]
-    with Client(cluster.endpoints, api_level=3) as old, warnings.catch_warnings():
-        warnings.simplefilter("error", UserWarning)
-        plain = old.watch_trades(market_id=market, from_sequence=first)
-        assert [each.trade_id for each in itertools.islice(plain, 3)] == [first, second, third]
+    with pytest.raises(ValueError, match="always deliver cancellations"):
+        client.watch_trades(market_id=market, cancellations=False)
     bodies = (event.body for record in client.watch(from_sequence=first) for event in record.events)
     assert next(body for body in bodies if isinstance(body, m.TradeCancelled)).last_price == Decimal("10.20")
 

@@ -5,7 +5,6 @@ Run it through `./generate`, which installs the required protoc version.
 
 from __future__ import annotations
 
-import re
 import sys
 import tempfile
 from pathlib import Path
@@ -30,30 +29,12 @@ def run_protoc(includes: list[Path], files: list[str], *arguments: str) -> None:
         sys.exit(f"protoc failed: {' '.join(command)}")
 
 
-def with_released_names(text: str) -> str:
-    """Restores the names of the fields that were renamed for Java. Their `json_name` is derived from the released name."""
-
-    def released(field: re.Match[str]) -> str:
-        return re.sub("[A-Z]", r"_\g<0>", field[2]).lower() + field[1]
-
-    return re.sub(r'\w+( = \d+ \[json_name = "(\w+)")', released, text)
-
-
 def write_all(out: Path) -> None:
     """Writes the package's generated files into `out`."""
-    with tempfile.TemporaryDirectory() as directory:
-        for file in PROTO.glob("counterfoil/v1/*.proto"):
-            copy = directory / file.relative_to(PROTO)
-            copy.parent.mkdir(parents=True, exist_ok=True)
-            copy.write_text(with_released_names(file.read_text()))
-        write_from(Path(directory), out)
-
-
-def write_from(proto: Path, out: Path) -> None:
-    names = sorted(str(path.relative_to(proto)) for path in proto.glob("counterfoil/v1/*.proto"))
+    names = sorted(str(path.relative_to(PROTO)) for path in PROTO.glob("counterfoil/v1/*.proto"))
     # The generated imports use the .proto files' path, `counterfoil/v1`, which matches the package layout.
     python, stubs = f"--python_out=pyi_out:{out.parent}", f"--grpc_python_out={out.parent}"
-    run_protoc([proto], names, python, stubs)
+    run_protoc([PROTO], names, python, stubs)
     run_protoc([HERE], ["error_details.proto"], f"--python_out=pyi_out:{out}")
     for empty in out.glob("v1/*_pb2_grpc.py"):
         if "Stub(object)" not in empty.read_text():
@@ -64,7 +45,7 @@ def write_from(proto: Path, out: Path) -> None:
 
     with tempfile.TemporaryDirectory() as directory:
         described = Path(directory) / "api"
-        run_protoc([proto], names, "--include_source_info", f"--descriptor_set_out={described}")
+        run_protoc([PROTO], names, "--include_source_info", f"--descriptor_set_out={described}")
         # Protobuf parses only the options that are registered.
         import_standalone(out / "v1" / "options_pb2.py")
         schema = Schema.read(described)

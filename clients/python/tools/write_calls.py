@@ -139,11 +139,6 @@ class Writer:
         name = option(method.method, "pages")
         return next((field for field in self.schema.messages[method.response].field if field.name == name), None)
 
-    def page_size(self, method: Method) -> int:
-        """Returns the default page size. A call that gained pages later is sent without one, so older nodes accept it."""
-        page = next(field for field in self.schema.messages[method.request].field if field.name == "page")
-        return 0 if option(page, "since") else PAGE_SIZE
-
     def arguments(self) -> list[str]:
         """Returns the names of the messages and enums that the methods accept."""
         requests = [self.schema.messages[method.request] for method in self.methods]
@@ -203,7 +198,7 @@ class Writer:
                 returns = f"Sequence[{item_type(part)}]" if is_repeated(part) else item_type(part)
                 yield Wrapper(name, summary, "_ask", part.name, returns, {})
             return
-        size = {"page_size": f"page_size: int = {self.page_size(method)}"}
+        size = {"page_size": f"page_size: int = {PAGE_SIZE}"}
         if part is None:
             # The response has more than its items, so the iterator is a second method.
             yield Wrapper(

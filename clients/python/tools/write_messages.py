@@ -22,8 +22,8 @@ WIDTH = 120
 
 # The responses that gain the field `asset_code`, so that a report can be printed without further lookups.
 WITH_ASSET_CODE = ("Balance", "LegState", "StatementBalance", "StatementLine", "TrialBalanceRow", "TrialBalanceTotal")
-# The commands in which a calculated zero is an error instead of a warning, because it would move money or leave an order open.
-ZERO_IS_ERROR = ("PostPending", "AmendOrder", "CorrectTrade")
+# The fields that are no settings, but whose omission the client must distinguish from 0.
+WITH_PRESENCE = {("CreateAsset", "scale")}
 
 HEAD = '''"""The API's messages: commands, responses and events.
 
@@ -107,8 +107,7 @@ class Writer:
         if converter == "Exact" and (meaning := option(field, "zero_means")):
             if message not in self.requests:
                 return "Copyable", "Copyable()"
-            strict = ", strict=True" if message in ZERO_IS_ERROR else ""
-            return "NonZero", f'NonZero("{meaning}"{strict})'
+            return "NonZero", f'NonZero("{meaning}")'
         # An optional field and a message already distinguish an omission, as `None`.
         is_setting = option(field, "kept_if_omitted") and (is_repeated(field) or not is_optional(field))
         if converter and is_setting:
@@ -124,7 +123,7 @@ class Writer:
             name, default = SCALARS.get(field.type, WHOLE_NUMBER)
         if is_repeated(field):
             return f"Sequence[{name}]", "NO_LIST_GIVEN" if is_setting else "()"
-        if is_setting:
+        if is_setting or (message, field.name) in WITH_PRESENCE:
             return name, "NOT_GIVEN"
         return (f"{name} | None", "None") if is_optional(field) else (name, default)
 

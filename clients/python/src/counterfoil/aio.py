@@ -27,7 +27,7 @@ class AsyncClient(AsyncCalls):
 
     The client connects on first use. List every node in `endpoints`: the client does not fetch the cluster's members, so it
     cannot rely on other nodes for failover. `token` requires `tls`. With `cluster_id`, nodes of any other cluster refuse
-    every request. `api_level` declares the API level that the program was written for; it defaults to COUNTERFOIL_API_LEVEL.
+    every request. `api_level` is the lowest feature level that the program needs; it defaults to COUNTERFOIL_API_LEVEL, or 5.
     `provider_token` is a token of the cluster's identity provider, or a function that returns the current one without blocking.
     """
 
@@ -94,16 +94,16 @@ class AsyncClient(AsyncCalls):
         return AsyncStream(streams.records(self._core, start, event_filter, current), from_sequence, current, start)
 
     def watch_trades(
-        self, *, market_id: int, from_sequence: int = 0, cancellations: bool | None = None, timeline: str = ""
+        self, *, market_id: int, from_sequence: int = 0, cancellations: bool = True, timeline: str = ""
     ) -> AsyncStream[Trade]:
         """Streams a market's trades from `from_sequence`, then live. By default, starts at the first iteration.
 
-        With `cancellations`, a cancelled or corrected trade is yielded again with `cancelled` set, and without its amounts.
-        If the argument is omitted, the stream skips it with a warning.
+        A cancelled or corrected trade is yielded again with `cancelled` set, and without its amounts.
         """
+        streams.check_cancellations(cancellations)
         current = streams.StreamTimeline(timeline if from_sequence else "")
         start = streams.StreamStart(self._core, from_sequence)
-        return AsyncStream(streams.trades(self._core, market_id, start, cancellations, current), from_sequence, current, start)
+        return AsyncStream(streams.trades(self._core, market_id, start, current), from_sequence, current, start)
 
     def watch_executions(self, *, account_id: int | str, from_sequence: int = 0, timeline: str = "") -> AsyncStream[Execution]:
         """Streams the changes to an account's orders, and its fills. By default, starts at the first iteration."""
@@ -127,14 +127,14 @@ class AsyncClient(AsyncCalls):
         return streams.statistics(self._core, market_id)
 
     def watch_candles(
-        self, *, market_id: int, interval_seconds: int = 60, from_time: Time = 0, cancellations: bool | None = None
+        self, *, market_id: int, interval_seconds: int = 60, from_time: Time = 0, cancellations: bool = True
     ) -> AsyncIterator[Candle]:
         """Yields the candles from `from_time` (by default, now), then live. A candle replaces any with the same `time`.
 
-        With `cancellations`, an interval whose trades were all cancelled yields a candle that has only its `time`.
-        If the argument is omitted, the stream skips it with a warning.
+        An interval whose trades were all cancelled yields a candle that has only its `time`.
         """
-        return streams.candles(self._core, market_id, interval_seconds, from_time, cancellations)
+        streams.check_cancellations(cancellations)
+        return streams.candles(self._core, market_id, interval_seconds, from_time)
 
     async def _ask(self, _method: Any, _part: str, **request: object) -> Any:
         return await self._core.query(_method, _part, request)

@@ -36,7 +36,7 @@ class Book:
         self.phase = Phase.UNSPECIFIED
         self._bids: dict[Decimal, BookLevel] = {}
         self._asks: dict[Decimal, BookLevel] = {}
-        # The time of the latest change, in nanoseconds. It is 0 after a snapshot, and with nodes before version 0.4.0.
+        # The time of the latest change, in nanoseconds. It is 0 after a snapshot.
         self.time = 0
         # The integer quantities of the bids and the asks, by integer price.
         self._units: tuple[dict[int, int], dict[int, int]] = ({}, {})

@@ -117,7 +117,7 @@ class AsyncCalls:
         at_sequence: int = 0,
         consistency: m.Consistency | None = None,
         at_time: Time = 0,
-        page_size: int = 0,
+        page_size: int = 1000,
         descending: bool = False,
     ) -> AsyncIterator[m.Balance]:
         """Lists an account's balances, either current or as of a past sequence or time."""
@@ -679,8 +679,9 @@ class AsyncCalls:
 
     async def upgrade_cluster(self) -> m.UpgradeClusterResponse:
         """
-        Raises the feature level to the newest level that the leader supports, provided that every member supports it.
-        This is irreversible: versions that do not support the level can no longer be members.
+        Raises the feature level to the newest level that the leader supports, or reports the member that prevents it.
+        The leader also does this by itself, as soon as every member supports the level and none has
+        `cluster.hold_level`. A raise is irreversible: versions that do not support the level can no longer be members.
         """
         return await self._ask(self.stubs.cluster.UpgradeCluster, "")
 
@@ -697,7 +698,7 @@ class AsyncCalls:
 
         They then no longer raise an alarm, or block restores and retention; a later loss does. Reading a missing event
         fails with HISTORY_LOST. Nothing is deleted from the archive, and the acceptance ends for an object that becomes
-        intact again. Requires feature level 4.
+        intact again.
         """
         return await self._ask(
             self.stubs.cluster.AcceptArchiveLoss,
@@ -1140,8 +1141,8 @@ class AsyncCalls:
     ) -> m.DisassembleProductsResponse:
         """Executes Disassemble or Salvage.
 
-        Unlike those commands, it applies the lot rules below feature level 4 too, and a violation fails with
-        INVALID_ARGUMENT and a message that names the work orders or lots to choose from.
+        Unlike with those commands, a violation of the lot rules fails with INVALID_ARGUMENT and a message that names
+        the work orders or lots to choose from.
         """
         return await self._ask(
             self.stubs.operation.DisassembleProducts,
@@ -1202,7 +1203,7 @@ class AsyncCalls:
         order: m.OrderReference | None = None,
         limit_price: Amount = 0,
     ) -> m.CommandResult:
-        """Changes only an order's limit price. Unlike AmendOrder, it also works below feature level 3."""
+        """Changes only an order's limit price. AmendOrder can do the same."""
         return await self._ask(
             self.stubs.operation.RepriceOrder,
             "result",
@@ -1895,7 +1896,7 @@ class Calls:
         at_sequence: int = 0,
         consistency: m.Consistency | None = None,
         at_time: Time = 0,
-        page_size: int = 0,
+        page_size: int = 1000,
         descending: bool = False,
     ) -> Iterator[m.Balance]:
         """Lists an account's balances, either current or as of a past sequence or time."""
@@ -2435,8 +2436,9 @@ class Calls:
 
     def upgrade_cluster(self) -> m.UpgradeClusterResponse:
         """
-        Raises the feature level to the newest level that the leader supports, provided that every member supports it.
-        This is irreversible: versions that do not support the level can no longer be members.
+        Raises the feature level to the newest level that the leader supports, or reports the member that prevents it.
+        The leader also does this by itself, as soon as every member supports the level and none has
+        `cluster.hold_level`. A raise is irreversible: versions that do not support the level can no longer be members.
         """
         return self._ask(self.stubs.cluster.UpgradeCluster, "")
 
@@ -2453,7 +2455,7 @@ class Calls:
 
         They then no longer raise an alarm, or block restores and retention; a later loss does. Reading a missing event
         fails with HISTORY_LOST. Nothing is deleted from the archive, and the acceptance ends for an object that becomes
-        intact again. Requires feature level 4.
+        intact again.
         """
         return self._ask(
             self.stubs.cluster.AcceptArchiveLoss,
@@ -2875,8 +2877,8 @@ class Calls:
     ) -> m.DisassembleProductsResponse:
         """Executes Disassemble or Salvage.
 
-        Unlike those commands, it applies the lot rules below feature level 4 too, and a violation fails with
-        INVALID_ARGUMENT and a message that names the work orders or lots to choose from.
+        Unlike with those commands, a violation of the lot rules fails with INVALID_ARGUMENT and a message that names
+        the work orders or lots to choose from.
         """
         return self._ask(
             self.stubs.operation.DisassembleProducts,
@@ -2937,7 +2939,7 @@ class Calls:
         order: m.OrderReference | None = None,
         limit_price: Amount = 0,
     ) -> m.CommandResult:
-        """Changes only an order's limit price. Unlike AmendOrder, it also works below feature level 3."""
+        """Changes only an order's limit price. AmendOrder can do the same."""
         return self._ask(
             self.stubs.operation.RepriceOrder,
             "result",

@@ -168,9 +168,8 @@ def body_field(command: Command) -> Any:
 class Codec:
     """Encodes and decodes messages. Raises `facts.MissingFact` if a required scale or name is not cached yet."""
 
-    def __init__(self, facts: Facts, api_level: int | None = None) -> None:
+    def __init__(self, facts: Facts) -> None:
         self.facts = facts
-        self._api_level = api_level
 
     def _scale(self, field: Field, scope: Scope) -> int:
         scale: int = self.facts.get("scale", asset_of(field.path, scope.find, self.facts)) + field.places
@@ -209,7 +208,7 @@ class Codec:
                 if amount or name in plan.optional:
                     fields[name] = to_units(amount, self._scale(field, scope), field.name)
                 elif field.zero_means:
-                    check_zero(given, field.name, field.zero_means, strict=True)
+                    check_zero(given, field.name, field.zero_means)
             elif field is None or field.inner is None:
                 fields[name] = plan.checks[name](given)
             else:
@@ -220,7 +219,7 @@ class Codec:
             _raise_field_error(plan, value, fields)
             raise
         if plan.has_presence_rules:
-            state_presence(resolved, encoded, self._api_level)
+            state_presence(resolved, encoded)
         return encoded
 
     def _encode_list(self, field: Field, given: Any, scope: Scope) -> list[Any]:

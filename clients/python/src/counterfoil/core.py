@@ -16,7 +16,6 @@ from .facts import Facts, MissingFact
 from .failover import FailoverDetector
 from .ledger import Ledger
 from .ledger_check import LedgerCheck
-from .levels import Levels
 from .lookup import look_up, look_up_accounts
 from .messages import CommandResult
 from .nodes import Node, Nodes
@@ -60,23 +59,24 @@ class Core:
         self.detector = FailoverDetector(nodes, self.ledger)
         # The check leaves half of the deadline for the write.
         self.ledger_check = LedgerCheck(nodes, ledger, min(options.attempt, options.deadline / 2))
-        self.codec = Codec(self.facts, ledger.api_level)
+        self.codec = Codec(self.facts)
         self.stubs = Stubs(self.call)
-        self.levels = Levels(self.stubs, self.ledger)
 
     async def call(self, method: Method, request: Any) -> Any:
         """Sends a protobuf request, with retries and failover, and returns the response."""
 
         async def one(node: Node, timeout: float) -> Any:
             await self.ledger_check.check(method)
-            await self.levels.check_api_level(node, method, timeout)
-            await self.levels.check(node, request, timeout)
-            call = method.start(node.channel, request, self.ledger.metadata(), timeout)
-            response = await call
-            await self.ledger.read_metadata(call)
-            return response
+            return await self.call_node(node, method, request, timeout)
 
         return await call_with_retries(self.nodes, self.detector, self.options, one)
+
+    async def call_node(self, node: Node, method: Method, request: Any, timeout: float) -> Any:
+        """Sends a protobuf request to one node, once. Raises `grpc.RpcError` if the call fails."""
+        call = method.start(node.channel, request, self.ledger.metadata(), timeout)
+        response = await call
+        await self.ledger.read_metadata(call)
+        return response
 
     async def with_facts(self, work: Callable[[], T]) -> T:
         """Runs `work`, fetching each fact that it is missing and retrying until it succeeds."""
@@ -110,7 +110,6 @@ class Core:
 
     async def _event_at(self, sequence: int) -> Any:
         async def one(node: Node, timeout: float) -> Any:
-            await self.levels.check_api_level(node, self.stubs.event.Watch, timeout)
             request = events_pb2.WatchRequest(from_sequence=sequence)
             call = self.stubs.event.Watch.start(node.channel, request, self.ledger.metadata(), timeout)
             async for response in call:

@@ -52,11 +52,6 @@ class Refusal:
         """Whether the request needs archived history that the node cannot read at the moment. The node itself is healthy."""
         return self.reason == "ARCHIVE_UNAVAILABLE"
 
-    @property
-    def is_passing(self) -> bool:
-        """The former name of `is_retryable`."""
-        return self.is_retryable
-
     def __str__(self) -> str:
         where = f"{self.field}: " if self.field and self.field not in self.message else ""
         reason = f" [{self.reason}]" if self.reason else ""

@@ -6,7 +6,6 @@ A value is validated on assignment, so that the traceback points to the line tha
 from __future__ import annotations
 
 import operator
-import warnings
 from collections.abc import Iterable, Mapping
 from datetime import date, datetime, timedelta
 from decimal import Decimal
@@ -102,14 +101,10 @@ def nanoseconds(value: Any, name: str) -> int:
     return converted
 
 
-def check_zero(zero: Amount, name: str, meaning: str, strict: bool) -> None:
-    """Refuses, or warns about, a calculated zero in a field whose 0 has a special meaning."""
-    if isinstance(zero, (int, GivenZero)) or zero is OMITTED:
-        return
-    problem = f"{name} is {zero!r}, but zero means {meaning}: omit the field if you intend that"
-    if strict:
-        raise ValueError(problem)
-    warnings.warn(problem, stacklevel=5)
+def check_zero(zero: Amount, name: str, meaning: str) -> None:
+    """Refuses a calculated zero in a field whose 0 has a special meaning."""
+    if not (isinstance(zero, (int, GivenZero)) or zero is OMITTED):
+        raise ValueError(f"{name} is {zero!r}, but zero means {meaning}: omit the field if you intend that")
 
 
 def _without_omitted(message: object) -> dict[str, Any]:
@@ -162,20 +157,18 @@ class ExactOrNone(_Field[Amount | None, Decimal | None]):
 class NonZero(_Field[Amount, Decimal]):
     """Like `Exact`, for an amount whose 0 has a special meaning. Omitting it selects that meaning.
 
-    So does the int 0, unless `presence` refuses it. Any other zero was probably calculated. It is an error if `strict`, and
-    otherwise a warning, because programs for earlier releases may rely on it.
+    So does the int 0, unless `presence` refuses it. Any other zero was probably calculated, and is an error.
     """
 
     _default = OMITTED
 
-    def __init__(self, meaning: str, strict: bool = False) -> None:
+    def __init__(self, meaning: str) -> None:
         self._meaning = meaning
-        self._strict = strict
 
     def _convert(self, value: Amount) -> Decimal:
         number = exact(value, self._full_name)
         if not number:
-            check_zero(value, self._full_name, self._meaning, self._strict)
+            check_zero(value, self._full_name, self._meaning)
         return number or GivenZero()
 
 

@@ -244,8 +244,7 @@ class Rejection(OpenEnum):
     MARKET_EXISTS = 41
     # The base and quote assets are the same, or a by-product is the product itself or is listed twice.
     SAME_ASSET = 42
-    # The tick or lot size is zero. At feature level 1, this also means that tick × lot is not a multiple of 10^s, where
-    # s is the base asset's scale.
+    # The tick or lot size is zero.
     TICK_LOT_INEXACT = 43
     # A fee rate exceeds 100%, the taker's fee is negative, or the maker's rebate exceeds the taker's fee.
     FEE_OUT_OF_RANGE = 44
@@ -269,8 +268,7 @@ class Rejection(OpenEnum):
     UNKNOWN_ORDER = 56
     # The order is no longer open: it was filled, was cancelled or expired.
     ORDER_NOT_OPEN = 57
-    # The account already has the maximum of 65,536 open orders. Below feature level 4, an order that increases a
-    # limited position is rejected above 4,096 open orders.
+    # The account already has the maximum of 65,536 open orders.
     OPEN_ORDERS_ABOVE_MAX = 58
     # The notional (price × quantity) is less than the quote asset's smallest unit.
     NOTIONAL_BELOW_UNIT = 59
@@ -285,8 +283,8 @@ class Rejection(OpenEnum):
     ABOVE_TRADING_LIMIT = 63
     # The plant does not exist.
     UNKNOWN_PLANT = 70
-    # A plant's production, scrap or adjustment account must be an issuer or, from feature level 5, an asset or expense
-    # account that holds no lots and is not a location. Below level 4, every asset or expense account must be an issuer.
+    # A plant's production, scrap or adjustment account must be an issuer, or an asset or expense account that holds no
+    # lots and is not a location.
     NOT_AN_ISSUER = 71
     # The account keeps no lots, as an issuer or as the account of a plant, so it cannot be a stock location.
     ISSUER_AS_LOCATION = 72
@@ -471,8 +469,8 @@ class Rejection(OpenEnum):
     NO_MARKET_PRICE = 178
     # The further decimal places of prices, added to the scale of the base or the quote asset, exceed 12.
     PRICE_DECIMALS_ABOVE_MAX = 179
-    # The order or the trade is in a market with `price_decimals`, and the request has no header `counterfoil-fine-
-    # prices: 1`.
+    # Deprecated: no new command gets it. Before version 0.5.0, the caller had not declared that it applies
+    # `price_decimals`.
     FINE_PRICES = 180
     # The order's lease has ended, or was never granted. Enable cancel on disconnect again, and send a new order.
     LEASE_ENDED = 181
@@ -485,12 +483,11 @@ class Rejection(OpenEnum):
     # The principal has no gateway session with this name.
     UNKNOWN_GATEWAY_SESSION = 185
     # The capture takes a smaller share of one leg than of another. That requires the trader role on the credit account
-    # of the leg that gets less or, from feature level 5, on the debit account of the leg that gets more.
+    # of the leg that gets less, or on the debit account of the leg that gets more.
     CAPTURE_OUT_OF_PROPORTION = 186
     # The reversal's effective date, by default today, is before that of the amounts that it reverses.
     REVERSAL_BEFORE_ORIGINAL = 187
-    # The account cannot be closed, because a pending transfer or transaction holds an amount for it. At feature level
-    # 4, no party to one can be closed.
+    # The account cannot be closed, because a pending transfer or transaction holds an amount for it.
     ACCOUNT_HAS_HOLDS = 188
     # The balance, with what open orders and holds would add to it, would exceed the account's maximum balance.
     BALANCE_ABOVE_MAX = 189
@@ -498,11 +495,11 @@ class Rejection(OpenEnum):
     BALANCE_CONDITION_FAILED = 190
     # A balance does not have the version that the transaction expects. Read it again, and use a new key.
     BALANCE_VERSION_DIFFERS = 191
-    # The transaction undid a reversal, and moved stock items or its original has been reversed again. At feature level
-    # 4, no undo can be reversed. Reverse what is left of the original transaction.
+    # The transaction undid a reversal, and moved stock items or its original has been reversed again. Reverse what is
+    # left of the original transaction.
     UNDO_IS_FINAL = 192
-    # A capture of the same item followed the refund, or lots have a later reversal. Undo that reversal first. Only
-    # feature level 4 rejects this.
+    # Deprecated: no new command gets it. At feature level 4, a capture of the same item followed the refund, or lots
+    # had a later reversal.
     LATER_REVERSAL_STANDS = 193
     # The amount would leave a name prefix whose accounts do not have it in total. Accounts that the operator of a
     # prefix has opened cannot create money outside it.
@@ -780,7 +777,7 @@ class StockCause(OpenEnum):
     MADE = 2
     # Consumed by work orders, net of returned materials.
     CONSUMED = 3
-    # Issued to customers or other accounts. From feature level 3, net of returns.
+    # Issued to customers or other accounts, net of returns.
     ISSUED = 4
     # Bought or sold on markets.
     TRADED = 5
@@ -1206,12 +1203,11 @@ class ExactPrice:
 class ClearedSettings:
     """The settings that a command sets to zero, false or empty, which removes a limit.
 
-    Protobuf does not distinguish those values from an omitted field. A command that has this message, even an empty
-    one, keeps every other setting that is zero, false or empty in the request. At API level 5, an omitted message
-    counts as an empty one.
+    Protobuf does not distinguish those values from an omitted field. A command keeps every other setting that is zero,
+    false or empty in the request, also if it omits this message.
     """
 
-    # Resets every setting that the command omits, as below API level 5.
+    # Resets every setting that the command omits.
     all: bool = False
     # For SetAccountAsset.
     allowed: bool = False
@@ -1528,7 +1524,6 @@ class OpenAccount:
     # name must not be a number. Names are case-sensitive, and are stored in Unicode normalization form C.
     name: str = ""
     # Optional. Transfers and transactions can give an asset or expense account a debit balance, which is below zero.
-    # Below feature level 4, such an account is always an issuer.
     type: AccountType = AccountType.UNSPECIFIED
     metadata: Metadata = Metadata()
     # The account's number. If 0, the ledger assigns a number above 10^12.
@@ -1548,7 +1543,7 @@ class DescribeAccount:
     account_id: Reference = Reference()
     # The name, as in OpenAccount. An account that has a name cannot be given a different one.
     name: str = ""
-    # Below feature level 4, only an issuer can be an asset or expense account.
+    # The type, as in OpenAccount.
     type: AccountType = AccountType.UNSPECIFIED
     # The entries to add or replace. An empty value removes the entry with that key.
     metadata: Metadata = Metadata()
@@ -1788,8 +1783,8 @@ class LegChanged:
 class LegReversed:
     """The transaction in this record reversed an earlier transaction.
 
-    There is one such event for each leg, and its fields describe the earlier transaction. From feature level 4, if that
-    transaction is itself a reversal, preceding events give the lowered totals of its original.
+    There is one such event for each leg, and its fields describe the earlier transaction. If that transaction is itself
+    a reversal, preceding events give the lowered totals of its original.
     """
 
     original_id: Bytes = Bytes()
@@ -1997,7 +1992,7 @@ class SetStockPolicy:
     item_id: Reference = Reference()
     # The location that the policy applies to; 0 for the whole plant.
     location_id: Reference = Reference()
-    # The new policy. Leave unset, with `clear.all` at API level 5, to remove the policy.
+    # The new policy. Leave unset, with `clear.all`, to remove the policy.
     policy: StockPolicy | None = None
     # The settings to set to zero or to remove. It is never set in an event.
     clear: ClearedSettings | None = None
@@ -2029,7 +2024,7 @@ class SetWorkCentre:
     plant_id: int = 0
     # The work centre's name, as used in operations.
     work_centre: str = ""
-    # The new capacity. Leave unset, with `clear.all` at API level 5, to use the plant's working time.
+    # The new capacity. Leave unset, with `clear.all`, to use the plant's working time.
     capacity: Capacity | None = None
     # The settings to set to zero or to remove. It is never set in an event.
     clear: ClearedSettings | None = None
@@ -2065,7 +2060,7 @@ class WorkCentre:
 class DefinePlant:
     """Creates or redefines a plant."""
 
-    # The plant's id. From feature level 4, 0 creates a plant with an unused id, which the result reports.
+    # The plant's id. 0 creates a plant with an unused id, which the result reports.
     plant_id: int = 0
     # A unique name of 1 to 24 printable ASCII characters without spaces.
     name: str = ""
@@ -2251,7 +2246,7 @@ class AdjustStock:
     lot: str = ""
     # The reason: 1 to 24 printable ASCII characters without spaces.
     reason: str = ""
-    # Rejects a lot-tracked item without `lot`. API level 5 always does.
+    # Deprecated: it has no effect in a request. A lot-tracked item without `lot` is always rejected.
     require_lot: bool = False
 
 
@@ -2269,7 +2264,7 @@ class CountStock:
     counted: Exact = Exact()
     lot: str = ""
     reason: str = ""
-    # Rejects a lot-tracked item without `lot`. API level 5 always does.
+    # Deprecated: it has no effect in a request. A lot-tracked item without `lot` is always rejected.
     require_lot: bool = False
 
 
@@ -2340,7 +2335,7 @@ class SetWorkOrder:
     work_order_id: int = 0
     change: WorkOrderChange = WorkOrderChange.UNSPECIFIED
     # What happens to the issued materials that no finished unit has used, if the change ends the order. The default is
-    # REFUSE at API level 5, and SCRAP below it.
+    # REFUSE.
     unused_materials: UnusedMaterials = UnusedMaterials.UNSPECIFIED
 
 
@@ -2399,7 +2394,7 @@ class CompleteWorkOrder:
     # The lot number of the good units. If empty, lot-tracked goods are assigned a number.
     lot: str = ""
     # What happens if the finished units require more material than has been issued, and the order does not backflush.
-    # The default is REFUSE at API level 5, and SKIP below it.
+    # The default is REFUSE.
     missing_issues: MissingIssues = MissingIssues.UNSPECIFIED
 
 
@@ -2779,8 +2774,8 @@ class ReceivePurchase:
     # Without `receipt`: the event that brought the goods into stock. If unset, the newest unassigned receipts from the
     # purchase's supplier are assigned to it, those without a price first.
     earlier_receipt_sequence: int = 0
-    # Rejects the command with RECEIPT_REQUIRED if that would be a choice among several receipts. API level 5 always
-    # does.
+    # Deprecated: it has no effect in a request. A choice among several receipts is always rejected with
+    # RECEIPT_REQUIRED.
     refuse_ambiguous: bool = False
 
 
@@ -2929,7 +2924,8 @@ class DemandDelivered:
 
     # Up to 10,000 lines, in the order in which they changed.
     lines: Sequence[DeliveredLine] = ()
-    # The event that moved the goods. Below feature level 4, it is 0, and the lines are those of the whole record.
+    # The event that moved the goods. In an event from before feature level 4, it is 0, and the lines are those of the
+    # whole record.
     movement: int = 0
 
 
@@ -3028,8 +3024,7 @@ class ReturnPurchase:
     # The quantity to return, up to the quantity received.
     quantity: Exact = Exact()
     # The lot to return, which may be blocked. The purchase must have delivered it. If empty, it is the purchase's only
-    # lot. From feature level 5, if no lot of the item is dated or blocked, the command also defaults to the next lot in
-    # issue order. Below feature level 4, any lot is accepted, and the default is the normal issue order.
+    # lot. If no lot of the item is dated or blocked, the command also defaults to the next lot in issue order.
     lot: str = ""
     # The reason: 1 to 24 printable ASCII characters without spaces.
     reason: str = ""
@@ -3089,9 +3084,8 @@ class UndoCompletion:
     scrap: Exact = Exact()
     # The lost units to reverse. Units scrapped at an operation cannot be reversed.
     loss: Exact = Exact()
-    # The lot of the good units. The order must have made it. If empty, it is the order's only lot. From feature level
-    # 5, if no lot of the item is dated or blocked, the command also defaults to the next lot in issue order. Below
-    # feature level 4, any lot is accepted, and the default is the normal issue order.
+    # The lot of the good units. The order must have made it. If empty, it is the order's only lot. If no lot of the
+    # item is dated or blocked, the command also defaults to the next lot in issue order.
     lot: str = ""
 
 
@@ -3166,7 +3160,7 @@ class Disassemble:
     # The product to disassemble. Its lot may be blocked.
     product: Material | None = None
     # Up to 512 recovered parts, with each item at most once. The products must contain them. A lot-tracked part without
-    # a lot number returns to the lot that it came from. Below feature level 4, it forms a new lot.
+    # a lot number returns to the lot that it came from.
     recovered: Sequence[Material] = ()
     options: DisassemblyOptions | None = None
 
@@ -3254,7 +3248,7 @@ class ReceiptTerms:
     # of that delivery.
     delivery_sequence: int = 0
     # Whether a return reopens the demand lines that its delivery filled, so that the goods are delivered again. The
-    # default is true at API level 5, and false below it.
+    # default is true.
     reopen_demand: bool | None = None
 
 
@@ -3759,7 +3753,7 @@ class SetFeeTier:
     tier: str = ""
     # The market to which the rates apply; 0 means every market for which the tier has no rates of its own.
     market_id: int = 0
-    # The new rates. Leave unset, with `clear.all` at API level 5, to remove them.
+    # The new rates. Leave unset, with `clear.all`, to remove them.
     rates: FeeRates | None = None
     # The fees per unit that replace the market's. They require `rates` and `market_id`.
     unit_fees: UnitFees | None = None
@@ -3815,8 +3809,7 @@ class SetAuctionRules:
     """Sets how a market's auctions end."""
 
     market_id: int = 0
-    # The new rules. Leave unset, with `clear.all` at API level 5, to restore the defaults: up to three extensions, and
-    # no random end.
+    # The new rules. Leave unset, with `clear.all`, to restore the defaults: up to three extensions, and no random end.
     rules: AuctionRules | None = None
     # A secret random number from which the random delay of each auction's end is derived. Required if
     # `random_end_seconds` is set. Always 0 in events.
@@ -3938,9 +3931,9 @@ class CancelSessionAfter:
     session_id: int = 0
     # The timeout from now, up to 86,400 seconds. 0 disables the timer.
     seconds: Lifetime = Lifetime()
-    # Enables cancel on disconnect; allowed only in a session. The node renews the timer while the client responds. From
-    # feature level 4, the timer is a lease of this connection, and the orders that the connection enters for this
-    # account and `session_id` belong to the lease.
+    # Enables cancel on disconnect; allowed only in a session. The node renews the timer while the client responds. The
+    # timer is a lease of this connection, and the orders that the connection enters for this account and `session_id`
+    # belong to the lease.
     while_connected: bool = False
     # Grants or renews this lease or, with 0 seconds, releases it and keeps its orders. Choose a random number below
     # 2^63, and send it again on a new connection to resume the lease. A lease with `session_id` 0 cancels only its own
@@ -4019,9 +4012,9 @@ class CorrectTrade:
 
     trade_id: int = 0
     # The corrected price; 0 keeps the price.
-    price: NonZero = NonZero("the current price", strict=True)
+    price: NonZero = NonZero("the current price")
     # The corrected quantity; 0 keeps the quantity.
-    quantity: NonZero = NonZero("the current quantity", strict=True)
+    quantity: NonZero = NonZero("the current quantity")
     # As in CancelTrade.
     allow_overdraft: bool = False
 
@@ -4131,12 +4124,12 @@ class Command:
 
     # The idempotency key, chosen by the client: either a binary id of 16 bytes, not all zero, or a text key of 1 to 128
     # bytes of UTF-8. The ledger derives a 16-byte id from a text key; a key of exactly 16 bytes is its own id. Every
-    # request field that refers to a command by id also accepts its text key. Text keys require feature level 3. The key
-    # must be permanently unique within its scope. The scopes are transfers and transactions, administrative commands,
-    # production commands, and the trading commands of each account. The key is also the transfer id of a transfer and
-    # the client order id (FIX tag 11) of an order. Repeating an id with the same content returns the original result.
-    # Repeating it with different content is rejected with ID_REUSED. The exception is a ledger with a key window, which
-    # forgets old ids (see SetKeyWindow).
+    # request field that refers to a command by id also accepts its text key. The key must be permanently unique within
+    # its scope. The scopes are transfers and transactions, administrative commands, production commands, and the
+    # trading commands of each account. The key is also the transfer id of a transfer and the client order id (FIX tag
+    # 11) of an order. Repeating an id with the same content returns the original result. Repeating it with different
+    # content is rejected with ID_REUSED. The exception is a ledger with a key window, which forgets old ids (see
+    # SetKeyWindow).
     id: Bytes = Bytes()
     # A text key, in place of `id`.
     key: str = ""
@@ -4268,12 +4261,13 @@ class SetKeyWindow:
 class CreateAsset:
     """Creates an asset."""
 
-    # The asset's id. From feature level 4, 0 creates an asset with an unused id, which the result reports.
+    # The asset's id. 0 creates an asset with an unused id, which the result reports.
     asset_id: int = 0
     # A unique code of 1 to 24 printable ASCII characters without spaces, such as "USD" or "BOLT-M6".
     code: str = ""
-    # The number of decimal places, 0 to 12.
-    scale: int = 0
+    # The number of decimal places, 0 to 12. It is permanent. A currency requires at least 1, unless its code is that of
+    # an ISO 4217 currency without a minor unit, such as JPY.
+    scale: int = NOT_GIVEN
     kind: AssetKind = AssetKind.UNSPECIFIED
 
 
@@ -4281,7 +4275,7 @@ class CreateAsset:
 class CreateAccount:
     """Creates an account without a name. See OpenAccount for named accounts."""
 
-    # The account's id. From feature level 4, 0 creates an account with an unused id, which the result reports.
+    # The account's id. 0 creates an account with an unused id, which the result reports.
     account_id: int = 0
     # Whether the account is an issuer. An issuer may go below zero in every asset, which is how value enters the
     # ledger.
@@ -4307,7 +4301,7 @@ class SetAccountState:
 class SetAccountAsset:
     """Sets an account's credit limit for one asset, and whether the account may receive the asset.
 
-    At API level 5, an omitted setting keeps its value. The event has the resulting `allowed` and `credit_limit`.
+    An omitted setting keeps its value. The event has the resulting `allowed` and `credit_limit`.
     """
 
     account_id: Reference = Reference()
@@ -4315,7 +4309,7 @@ class SetAccountAsset:
     # Whether the account may receive the asset. Applies only to restricted accounts.
     allowed: bool = NOT_GIVEN
     # The amount by which the available balance may go below zero. For an issuer, and for an asset or expense account, 0
-    # means no limit unless `may_issue` is false. Below feature level 4, an issuer's limit has no effect.
+    # means no limit unless `may_issue` is false.
     credit_limit: Copyable = Copyable()
     # True lets the account go below zero in this asset without a limit. False limits any account to `credit_limit`,
     # even if that is 0.
@@ -4324,7 +4318,7 @@ class SetAccountAsset:
     # overdrawn. Open orders and holds that would credit the account count.
     balance_max: ExactOrNone = ExactOrNone()
     # Removes `may_issue` and `balance_max` if they are omitted. By default, they are kept. Without `clear`, it also
-    # resets an omitted `allowed` and `credit_limit` at API level 5.
+    # resets an omitted `allowed` and `credit_limit`.
     reset_omitted: bool = False
     # The settings to set to zero or false. It is never set in an event.
     clear: ClearedSettings | None = None
@@ -4334,7 +4328,7 @@ class SetAccountAsset:
 class CreateMarket:
     """Creates a market."""
 
-    # The market's id. From feature level 4, 0 creates a market with an unused id, which the result reports.
+    # The market's id. 0 creates a market with an unused id, which the result reports.
     market_id: int = 0
     # A unique symbol of 1 to 24 printable ASCII characters without spaces, such as "AAPL/USD".
     symbol: str = ""
@@ -4342,12 +4336,11 @@ class CreateMarket:
     base_asset_id: Reference = Reference()
     # The asset in which prices are quoted and trades are paid.
     quote_asset_id: Reference = Reference()
-    # The tick size: prices must be multiples of it. A price is in the quote asset per whole unit of the base asset. At
-    # API level 5, it defaults to 1.
+    # The tick size: prices must be multiples of it. A price is in the quote asset per whole unit of the base asset. It
+    # defaults to 1.
     tick: Exact = Exact()
     # The lot size: quantities must be multiples of it. If tick × lot is not a multiple of 10^s, where s is the base
-    # asset's scale, the notional of a trade may be rounded (see docs/guides/trading.md). At API level 5, it defaults to
-    # 1.
+    # asset's scale, the notional of a trade may be rounded (see docs/guides/trading.md). It defaults to 1.
     lot: Exact = Exact()
     # The maker's fee rate, in hundredths of a basis point (10^-6) of the notional. A negative rate is a rebate.
     maker_fee: int = 0
@@ -4355,16 +4348,14 @@ class CreateMarket:
     taker_fee: int = 0
     # The account that collects the fees.
     fee_account_id: Reference = Reference()
-    # The maximum quantity of one order. At API level 5, it defaults to the largest quantity.
+    # The maximum quantity of one order. It defaults to the largest quantity.
     quantity_max: Exact = Exact()
-    # The maximum notional (price × quantity) of one order, in the quote asset. At API level 5, it defaults to the
-    # largest amount.
+    # The maximum notional (price × quantity) of one order, in the quote asset. It defaults to the largest amount.
     notional_max: Exact = Exact()
     # The initial trading phase. Defaults to continuous trading.
     phase: Phase = Phase.UNSPECIFIED
     # The decimal places that prices have beyond those of the quote asset. With 3 and dollars in cents, 108345 is the
-    # price 1.08345. It is permanent, and adds to each asset's scale to at most 12. Only a client that sends the header
-    # `counterfoil-fine-prices: 1` can send or receive the prices of such a market.
+    # price 1.08345. It is permanent, and adds to each asset's scale to at most 12.
     price_decimals: int = 0
 
 
@@ -4402,12 +4393,12 @@ class SetTradingHours:
     """Replaces a market's calendar and schedule.
 
     The market moves to its scheduled phase now, unless it is suspended or was halted manually. Without `calendar` and
-    `changes`, the command removes both, which requires `clear.all` at API level 5.
+    `changes`, the command removes both, which requires `clear.all`.
     """
 
     market_id: int = 0
     # A fixed schedule of up to 4,096 phase changes, in strictly ascending order of time. The last change that is not in
-    # the future gives the current phase. From feature level 4, leave it empty: the ledger then follows `calendar`.
+    # the future gives the current phase. If it is empty, the ledger follows `calendar`.
     changes: Sequence[PhaseChange] = ()
     # The trading hours. They also define the trading day of the market's statistics.
     calendar: TradingCalendar | None = None
@@ -4429,8 +4420,7 @@ class SetPriceBands:
     """Sets a market's price bands, which limit how far from a reference price an order may trade."""
 
     market_id: int = 0
-    # The new price bands. At API level 5, an omitted setting keeps its value, and below it the setting is removed. The
-    # event has the resulting bands.
+    # The new price bands. An omitted setting keeps its value. The event has the resulting bands.
     bands: PriceBands | None = None
     # The settings to remove. It is never set in an event.
     clear: ClearedSettings | None = None
@@ -4458,8 +4448,7 @@ class SetTradingLimits:
 
     account_id: Reference = Reference()
     asset_id: Reference = Reference()
-    # The new limits. At API level 5, an omitted limit keeps its value, and below it the limit is removed. The event has
-    # the resulting limits.
+    # The new limits. An omitted limit keeps its value. The event has the resulting limits.
     limits: TradingLimits | None = None
     # The limits to remove. It is never set in an event.
     clear: ClearedSettings | None = None
@@ -4511,8 +4500,8 @@ class PostPending:
     transfer_id: Bytes = Bytes()
     # A text key, in place of `transfer_id`.
     transfer_key: str = ""
-    # The amount to settle. The rest of the reservation is released. Below API level 5, 0 settles the full amount.
-    amount: NonZero = NonZero("the full amount", strict=True)
+    # The amount to settle. The rest of the reservation is released. 0 is refused, unless `full_amount` is set.
+    amount: NonZero = NonZero("the full amount")
     # Settles the full amount, in place of `amount`. JSON and the Python client set it if `amount` is omitted.
     full_amount: bool = False
 
@@ -4584,14 +4573,13 @@ class NewOrder:
     stop_limit_price: NonZero = NonZero("that the order has no such condition")
     # Like `stop_limit_price`, but the open quantity is re-entered as a market order with this worst price.
     stop_worst_price: NonZero = NonZero("that the order has no such condition")
-    # Like `trail`, but the distance is in millionths of the best price since entry, below 1,000,000. Requires feature
-    # level 3.
+    # Like `trail`, but the distance is in millionths of the best price since entry, below 1,000,000.
     trail_rate: int = 0
     # For a trailing stop: trailing starts only after a trade at or above this price (sell), or at or below it (buy). 0
-    # starts immediately. Requires feature level 3.
+    # starts immediately.
     activation_price: NonZero = NonZero("that the order has no such condition")
     # A tag below 2^63 that the client chooses; 0 for none. CancelSessionAfter with the same `session_id` cancels the
-    # order when its timer fires. Requires feature level 3.
+    # order when its timer fires.
     session_id: int = 0
     # Sets `expires_at` to this long after the leader receives the command; 0 for none. A retry keeps the original
     # expiry time. Events and queries report only `expires_at`.
@@ -4625,8 +4613,8 @@ class CancelAllAfter:
     seconds: Lifetime = Lifetime()
     # Enables cancel on disconnect; allowed only in a session. The node renews the timer while the client responds. The
     # orders are therefore cancelled if the client, the connection or the node fails and no other session renews the
-    # timer. From feature level 3, the command acts as CancelSessionAfter with `session_id` 0, and does not set the dead
-    # man's switch. The next CancelAllAfter for the account in the same session replaces this setting.
+    # timer. The command acts as CancelSessionAfter with `session_id` 0, and does not set the dead man's switch. The
+    # next CancelAllAfter for the account in the same session replaces this setting.
     while_connected: bool = False
 
 
@@ -4675,16 +4663,16 @@ class ReplaceOrder:
 
 @dataclass(frozen=True, kw_only=True)
 class AmendOrder:
-    """Like ReplaceOrder, but can also change the stop price of a waiting order. Requires feature level 3."""
+    """Like ReplaceOrder, but can also change the stop price of a waiting order."""
 
     account_id: Reference = Reference()
     order: OrderReference | None = None
     # The new total quantity, including the quantity already filled; 0 keeps the current quantity.
-    quantity: NonZero = NonZero("the current quantity", strict=True)
+    quantity: NonZero = NonZero("the current quantity")
     # The new limit price; 0 keeps the current price.
-    limit_price: NonZero = NonZero("the current price", strict=True)
+    limit_price: NonZero = NonZero("the current price")
     # The new stop price; 0 keeps the current stop price.
-    stop_price: NonZero = NonZero("the current price", strict=True)
+    stop_price: NonZero = NonZero("the current price")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -4769,8 +4757,8 @@ class CommandResult:
     past_dates: Sequence[str] = ()
     # For a mass quote: the result for each side that it names, in its order.
     quotes: Sequence[QuoteResult] = ()
-    # For a rejection that a balance or a limit caused: the values that the ledger compared. Below feature level 4, only
-    # the first response has them.
+    # For a rejection that a balance or a limit caused: the values that the ledger compared. A retry of a command that
+    # was executed before feature level 4 does not have them.
     figures: RejectionFigures | None = None
 
 
@@ -5256,7 +5244,7 @@ class Market:
     price_decimals: int = 0
     # The fees per unit and the bounds of an order's fee; unset if the market has none.
     unit_fees: UnitFees | None = None
-    # The cause of the current phase; unspecified if the phase has not been set at feature level 4.
+    # The cause of the current phase; unspecified if the phase was last set before feature level 4.
     phase_set_by: PhaseSetter = PhaseSetter.UNSPECIFIED
     # The minimum notional of an order; 0 for none.
     notional_min: Exact = Exact()
@@ -5294,8 +5282,8 @@ class Order:
     status: OrderStatus = OrderStatus.UNSPECIFIED
     # The total quantity, excluding any quantity removed by self-trade prevention.
     quantity: Exact = Exact()
-    # The filled quantity. Like `filled_notional` and `fees`, it follows the cancellation or correction of a trade, from
-    # feature level 4. An open order's `quantity` then changes by as much, so that `open` stays.
+    # The filled quantity. Like `filled_notional` and `fees`, it follows the cancellation or correction of a trade. An
+    # open order's `quantity` then changes by as much, so that `open` stays.
     filled: Exact = Exact()
     open: Exact = Exact()
     limit_price: ExactOrNone = ExactOrNone()
@@ -5483,7 +5471,7 @@ class GetCallerResponse:
     prefixes: Sequence[NamePrefix] = ()
     # Whether `server.strict_command_ids` restricts the ids of principals that have no role over everything.
     strict_command_ids: bool = False
-    # Those of `rights` and `inherited_rights` that keep their permissions of feature level 3.
+    # Deprecated: empty from feature level 6, where a role has the same permissions whenever it was granted.
     grandfathered_rights: Sequence[Right] = ()
     # The names of the principals that stand for the caller's groups at the identity provider. `inherited_rights`
     # includes their roles.
@@ -5514,7 +5502,7 @@ class Principal:
     tokens: Sequence[Token] = ()
     # The name prefixes that `rights` refers to.
     prefixes: Sequence[NamePrefix] = ()
-    # Those of `rights` that keep their permissions of feature level 3, until they are revoked.
+    # Deprecated: empty from feature level 6, where a role has the same permissions whenever it was granted.
     grandfathered_rights: Sequence[Right] = ()
     # Absent if the principal has only the limits of the node's configuration.
     rate_limits: RateLimits | None = None
@@ -5877,9 +5865,8 @@ class GetBackupStatusResponse:
     alarm: str = ""
     # The backup tasks in progress on this node: an incremental backup, another task, or both. Empty if idle.
     work: str = ""
-    # The bytes transferred so far by those tasks. Only stubs that you generate from the .proto files call this field
-    # `work_byte_count`, because Java's accessors of `work` and `work_bytes` would collide.
-    work_bytes: int = 0
+    # The bytes transferred so far by those tasks. Its name in JSON is `workBytes`.
+    work_byte_count: int = 0
     # The latest unresolved backup error on this node. If there is none, this is the latest such error on another node,
     # with that node's id in the text. An incremental backup's error is resolved when a later backup succeeds on any
     # node. Any other job's error is resolved when any job except an incremental backup later succeeds. An error in
@@ -5974,8 +5961,7 @@ class Member:
     # The offset of the member's wall clock from cluster time, in milliseconds; positive if the clock is ahead. Unset if
     # the responding node has no recent measurement.
     clock_offset_ms: int | None = None
-    # Whether the member is reachable and its log lags by no more than the tolerated time. Reported only by the leader,
-    # from version 0.4.0.
+    # Whether the member is reachable and its log lags by no more than the tolerated time. Reported only by the leader.
     in_sync: bool | None = None
 
 
@@ -6051,8 +6037,7 @@ class Figures:
     log_sync_max_us: int = 0
     # The total duration of all fsyncs, in microseconds.
     log_sync_total_us: int = 0
-    # The number of periods without a leader that ended in the last hour, up to 1,000. Always 0 from nodes of version
-    # 0.1.0.
+    # The number of periods without a leader that ended in the last hour, up to 1,000.
     leaderless_last_hour: int = 0
 
 
@@ -6069,7 +6054,7 @@ class Load:
     # The number of completed calls, with any status.
     calls: int = 0
     # The number of calls counted in `calls` that failed with a server error: the node was overloaded, had no leader or
-    # timed out. From version 0.4.0, it omits GetStatus and GetBackupStatus.
+    # timed out. It omits GetStatus and GetBackupStatus.
     failed_calls: int = 0
     # The number of open gRPC client connections.
     connections: int = 0
@@ -6134,7 +6119,7 @@ class GetStatusResponse:
     repair: Repair | None = None
     # The feature level that the cluster runs at.
     feature_level: int = 0
-    # The newest feature level that the responding node supports.
+    # The newest feature level that the responding node supports, or its `cluster.hold_level` if that is lower.
     feature_level_known: int = 0
     # The nodes that should belong to the cluster but are missing, as seen by the responding node.
     absent: Sequence[AbsentNode] = ()
@@ -6145,14 +6130,13 @@ class GetStatusResponse:
     # terms.
     terms: Sequence[TermLeader] = ()
     load: Load | None = None
-    # The commit from which the responding node was built, or `unknown`. Empty from nodes of version 0.1.0.
+    # The commit from which the responding node was built, or `unknown`.
     commit: str = ""
-    # The responding node's cluster time. Nodes of version 0.1.0 do not set this field.
+    # The responding node's cluster time.
     clock: ClockStatus | None = None
-    # The responding node's security settings. Nodes before version 0.3.0 do not set this field.
+    # The responding node's security settings.
     security: SecurityStatus | None = None
-    # The responding node's current conditions. Nodes before version 0.4.0 do not set this field, which does not mean
-    # that they are healthy.
+    # The responding node's current conditions.
     health: Health | None = None
 
 
@@ -6681,7 +6665,7 @@ class OrderState:
     latest_key: str = ""
     # The sum of price × quantity over the fills that stand, without rounding, as a decimal integer.
     filled_value: str = ""
-    # The quantity that cancellations and corrections added to the fills below feature level 4. `order` omits it.
+    # The quantity that cancellations and corrections added to the fills before feature level 4. `order` omits it.
     uncounted_quantity: Exact = Exact()
 
 
@@ -7380,7 +7364,7 @@ class WorkOrderDetail:
     # The standard material usage, according to the bill of materials, for the good units and the units still to be
     # made. Returned only by GetWorkOrder with `with_standard` set.
     standard: Sequence[StandardMaterial] = ()
-    # The actual cost, if `with_standard` is set in GetWorkOrder and the order incurred any cost at feature level 3.
+    # The actual cost, if `with_standard` is set in GetWorkOrder and the order incurred any cost since feature level 3.
     actual: WorkOrderValue | None = None
     # True if `actual` is omitted because the order's history exceeds 400,000 events.
     actual_unknown: bool = False

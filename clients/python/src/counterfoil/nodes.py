@@ -79,8 +79,6 @@ class Node:
     """A node with a channel that is opened on first use."""
 
     def __init__(self, endpoint: str, open_channel: Callable[[str], grpc.aio.Channel]) -> None:
-        # The newest feature level that the node is known to support.
-        self.level = 1
         self.endpoint = endpoint
         self._open = open_channel
         self._channel: grpc.aio.Channel | None = None

@@ -26,7 +26,7 @@ from .ids import new_id
 from .messages import Rejection
 from .nodes import Node
 from .retry import Backoff
-from .v1 import commands_pb2, commands_pb2_grpc
+from .v1 import cluster_pb2, commands_pb2, commands_pb2_grpc
 
 # Coalescing starts at this many queued submissions. A coalesced request holds at most this many commands.
 _COALESCE_MIN, _COALESCE_MAX = 8, 1024
@@ -257,7 +257,8 @@ class Session:
         # The leader's advertised address may be unreachable from this client, so try it only a few times.
         if self._reopened < 3:
             try:
-                status = await self._core.levels.fetch_status(node, options.connect_delay)
+                method = self._core.stubs.cluster.GetStatus
+                status = await self._core.call_node(node, method, cluster_pb2.GetStatusRequest(), options.connect_delay)
                 nodes.follow(status.leader_endpoint)
             except grpc.RpcError:
                 nodes.fail_over(node)
@@ -268,16 +269,13 @@ class Session:
         """Runs one stream until it ends, and returns the error that ended it."""
         try:
             await self._core.ledger_check.check(self._core.stubs.command.Session)
-            await self._core.levels.check_api_level(node, self._core.stubs.command.Session, self._core.options.attempt)
-        except grpc.RpcError as error:
-            return Refusal.of_call(error)
         except RequestRefused as error:
             return error.refusal
         stub: Any = commands_pb2_grpc.CommandServiceStub(node.channel)
         call = stub.Session(metadata=(*self._core.ledger.metadata(), self._client_id))
         self._stream_progress = time.monotonic()
         reading, watching = asyncio.ensure_future(self._read(call)), asyncio.ensure_future(self._detect_stall())
-        writing = asyncio.ensure_future(self._write(node, call))
+        writing = asyncio.ensure_future(self._write(call))
         try:
             # gRPC reports stream errors to the reader, so there is no need to wait for the writer.
             with self._core.detector.monitor(node) as hung:
@@ -289,7 +287,7 @@ class Session:
             call.cancel()
             await asyncio.gather(reading, watching, writing, return_exceptions=True)
 
-    async def _write(self, node: Node, call: Any) -> None:
+    async def _write(self, call: Any) -> None:
         for request in list(self._in_flight):
             self._isolated = request if self._is_isolating else None
             await call.write(request.message)
@@ -299,52 +297,21 @@ class Session:
         self._is_isolating = False
         while True:
             while self._waiting and not (self._in_flight and self._in_flight[-1].is_coalesced):
-                if not self._is_next_allowed(node):
-                    await self._check_next(node)
-                    continue
                 self._count += 1
-                request = Request(self._count, self._next_parts(node))
+                request = Request(self._count, self._next_parts())
                 self._in_flight.append(request)
                 await call.write(request.message)
             self._more.clear()
             await self._more.wait()
 
-    def _is_next_allowed(self, node: Node) -> bool:
-        """Returns whether the cached feature level is high enough for the next submission."""
-        return all(self._core.levels.allows(node, command) for command in self._waiting[0].encoded)
-
-    async def _check_next(self, node: Node) -> None:
-        """Fetches the feature level, and fails the next submission if the level is still too low for it."""
-        submission = self._waiting[0]
-        request = commands_pb2.SessionRequest(commands=submission.encoded)
-        try:
-            await self._core.levels.check(node, request, self._core.options.session_deadline)
-            return
-        except RequestRefused as error:
-            refusal = error.refusal
-        except grpc.RpcError as error:
-            refusal = Refusal.of_call(error)
-            if refusal.is_retryable:
-                # Writing stops, so the stream stalls and is replaced.
-                raise
-        self._stream_progress = self._progress = time.monotonic()
-        self._waiting.remove(submission)
-        self._settle(submission, RequestRefused(refusal, submission.commands))
-        # Results that have arrived are delivered first.
-        asyncio.get_running_loop().call_soon(self._update_idle)
-
-    def _update_idle(self) -> None:
-        if not self._in_flight and not self._waiting:
-            self._idle.set()
-
-    def _next_parts(self, node: Node) -> list[Submission]:
+    def _next_parts(self) -> list[Submission]:
         """Dequeues the submissions for the next request: several if the backlog is large and they can be coalesced."""
         parts = [self._waiting.popleft()]
         if len(self._waiting) < _COALESCE_MIN or parts[0].is_alone:
             return parts
         count = len(parts[0].encoded)
         size = parts[0].size()
-        while self._waiting and not self._waiting[0].is_alone and self._is_next_allowed(node):
+        while self._waiting and not self._waiting[0].is_alone:
             count += len(self._waiting[0].encoded)
             size += self._waiting[0].size()
             if count > _COALESCE_MAX or size > _COALESCE_BYTES_MAX:
@@ -409,7 +376,8 @@ class Session:
             self._deliver_results(request, results)
         elif not request.is_coalesced:
             self._settle(request.parts[0], RequestRefused(refusal, request.parts[0].commands))
-        self._update_idle()
+        if not self._in_flight and not self._waiting:
+            self._idle.set()
 
     def _deliver_results(self, request: Request, results: Sequence[Any]) -> None:
         decode, index = self._core.codec.decode_result, 0

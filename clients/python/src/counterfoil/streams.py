@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import time
-import warnings
 from collections.abc import AsyncGenerator, Callable, Iterable, Sequence
 from contextlib import aclosing
 from dataclasses import dataclass
@@ -12,7 +11,7 @@ from typing import Any
 
 import grpc.aio
 
-from . import api_level, fork
+from . import fork
 from .codec import Scope
 from .core import Core
 from .errors import NoAnswer, Refusal, RequestRefused
@@ -46,7 +45,7 @@ class StreamTimeline:
         return ((_TIMELINE_METADATA, self.text),) if self.text else ()
 
     def receive(self, metadata: Iterable[tuple[str, str]]) -> None:
-        """Adopts the timeline of a stream that a node has accepted. Nodes before version 0.3.0 report none."""
+        """Adopts the timeline of a stream that a node has accepted, if the stream has one."""
         self.text = next((value for key, value in metadata if key == _TIMELINE_METADATA), self.text)
 
 
@@ -84,8 +83,6 @@ async def responses(
         try:
             request = next_request()
             with core.detector.monitor(node) as hung:
-                await unless_hung(hung, core.levels.check_api_level(node, method, core.options.attempt))
-                await unless_hung(hung, core.levels.check(node, request, core.options.attempt))
                 call = method.start(channel, request, core.ledger.metadata() + timeline.metadata())
                 timeline.receive(await unless_hung(hung, call.initial_metadata()) or ())
                 opened = time.monotonic()
@@ -169,20 +166,14 @@ async def records(
         yield [await core.decode(record) for record in whole], after
 
 
-def _yields_cancellation(core: Core, cancellations: bool | None, market_id: int) -> bool:
-    """Warns if the program has not chosen. A program for an earlier release would mistake a cancellation for a trade."""
-    # In version 0.2.0, the default was False.
-    if cancellations is None and core.ledger.api_level != api_level.OLDEST:
-        warnings.warn(
-            f"a stream skipped the cancellation of a trade in market {market_id}: "
-            "pass cancellations=True to receive cancellations, or False to ignore them",
-            stacklevel=1,
-        )
-    return bool(cancellations)
+def check_cancellations(cancellations: bool) -> None:
+    """Refuses to skip cancellations, because the caller would then keep trades that the ledger has undone."""
+    if cancellations is False:
+        raise ValueError("streams always deliver cancellations: remove cancellations=False, and handle them in the loop")
 
 
 async def trades(
-    core: Core, market_id: int, start: StreamStart, cancellations: bool | None, timeline: StreamTimeline
+    core: Core, market_id: int, start: StreamStart, timeline: StreamTimeline
 ) -> AsyncGenerator[tuple[Sequence[Trade], int], None]:
     """Yields batches of a market's trades from `start`, in the same form as `records`."""
     market_id = integer(market_id, "market_id")
@@ -194,7 +185,7 @@ async def trades(
     async for response in responses(core, core.stubs.market_data.StreamTrades, next_request, timeline):
         resume = response.through_sequence + 1
         batch = [await core.decode(trade) for trade in response.trades]
-        if response.cancelled_trade_ids and _yields_cancellation(core, cancellations, market_id):
+        if response.cancelled_trade_ids:
             batch += [Trade(trade_id=each, market_id=market_id, cancelled=True) for each in response.cancelled_trade_ids]
             # A cancellation must precede all later trades, or a stream that resumes after one of them could miss it.
             batch.sort(key=lambda trade: (trade.trade_id, trade.cancelled))
@@ -226,9 +217,7 @@ async def statistics(core: Core, market_id: int) -> AsyncGenerator[MarketStatist
                 yield await core.decode(last, Scope(request))
 
 
-async def candles(
-    core: Core, market_id: int, interval_seconds: int, from_time: Time, cancellations: bool | None
-) -> AsyncGenerator[Candle, None]:
+async def candles(core: Core, market_id: int, interval_seconds: int, from_time: Time) -> AsyncGenerator[Candle, None]:
     """Yields a market's candles from `from_time`, then each candle that changes."""
     given = SimpleNamespace(market_id=market_id, interval_seconds=interval_seconds, from_time=from_time)
     request = core.codec.encode(given, market_data_pb2.StreamCandlesRequest.DESCRIPTOR)
@@ -253,7 +242,7 @@ async def candles(
                 continue
             through = response.through_sequence
             for at, candle in sorted(received.items()):
-                if candle != yielded.get(at) and (candle.trades or _yields_cancellation(core, cancellations, market_id)):
+                if candle != yielded.get(at):
                     yield await core.decode(candle, Scope(request))
             yielded = dict(sorted((yielded | received).items())[-_CANDLES_RECHECKED:])
             received = {}

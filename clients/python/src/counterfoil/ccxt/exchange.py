@@ -22,8 +22,6 @@ T = TypeVar("T")
 Params = dict[str, Any] | None
 Number = float | str | Decimal
 
-# The API level that this class is written for.
-_API_LEVEL = 5
 _BOOK_DEPTH_DEFAULT = 100
 # The default `limit` of a list of history, and the largest page of the API.
 _PAGE_SIZE = 1_000
@@ -112,7 +110,7 @@ class Counterfoil(ccxt.Exchange):  # type: ignore[misc]
     def _ledger(self) -> Client:
         if self._client is None:
             endpoints, tls, options = self.options["endpoints"], self.options["tls"], Options(deadline=self.timeout / 1_000)
-            self._client = Client(endpoints, tls=tls, options=options, token=self.token or None, api_level=_API_LEVEL)
+            self._client = Client(endpoints, tls=tls, options=options, token=self.token or None)
         return self._client
 
     def _structures(self) -> Structures:

@@ -125,14 +125,14 @@ class GetBackupStatusRequest(_message.Message):
     def __init__(self) -> None: ...
 
 class GetBackupStatusResponse(_message.Message):
-    __slots__ = ("target", "backups", "newest_good_id", "newest_good_age_ms", "alarm", "work", "work_bytes", "last_problem", "held_from_index", "failures", "second_target", "scrub", "test_restore_incomplete", "earlier_timelines")
+    __slots__ = ("target", "backups", "newest_good_id", "newest_good_age_ms", "alarm", "work", "work_byte_count", "last_problem", "held_from_index", "failures", "second_target", "scrub", "test_restore_incomplete", "earlier_timelines")
     TARGET_FIELD_NUMBER: _ClassVar[int]
     BACKUPS_FIELD_NUMBER: _ClassVar[int]
     NEWEST_GOOD_ID_FIELD_NUMBER: _ClassVar[int]
     NEWEST_GOOD_AGE_MS_FIELD_NUMBER: _ClassVar[int]
     ALARM_FIELD_NUMBER: _ClassVar[int]
     WORK_FIELD_NUMBER: _ClassVar[int]
-    WORK_BYTES_FIELD_NUMBER: _ClassVar[int]
+    WORK_BYTE_COUNT_FIELD_NUMBER: _ClassVar[int]
     LAST_PROBLEM_FIELD_NUMBER: _ClassVar[int]
     HELD_FROM_INDEX_FIELD_NUMBER: _ClassVar[int]
     FAILURES_FIELD_NUMBER: _ClassVar[int]
@@ -146,7 +146,7 @@ class GetBackupStatusResponse(_message.Message):
     newest_good_age_ms: int
     alarm: str
     work: str
-    work_bytes: int
+    work_byte_count: int
     last_problem: str
     held_from_index: int
     failures: _containers.RepeatedCompositeFieldContainer[BackupFailure]
@@ -154,7 +154,7 @@ class GetBackupStatusResponse(_message.Message):
     scrub: ScrubStatus
     test_restore_incomplete: bool
     earlier_timelines: _containers.RepeatedCompositeFieldContainer[EarlierTimeline]
-    def __init__(self, target: _Optional[str] = ..., backups: _Optional[int] = ..., newest_good_id: _Optional[str] = ..., newest_good_age_ms: _Optional[int] = ..., alarm: _Optional[str] = ..., work: _Optional[str] = ..., work_bytes: _Optional[int] = ..., last_problem: _Optional[str] = ..., held_from_index: _Optional[int] = ..., failures: _Optional[_Iterable[_Union[BackupFailure, _Mapping]]] = ..., second_target: _Optional[str] = ..., scrub: _Optional[_Union[ScrubStatus, _Mapping]] = ..., test_restore_incomplete: bool = ..., earlier_timelines: _Optional[_Iterable[_Union[EarlierTimeline, _Mapping]]] = ...) -> None: ...
+    def __init__(self, target: _Optional[str] = ..., backups: _Optional[int] = ..., newest_good_id: _Optional[str] = ..., newest_good_age_ms: _Optional[int] = ..., alarm: _Optional[str] = ..., work: _Optional[str] = ..., work_byte_count: _Optional[int] = ..., last_problem: _Optional[str] = ..., held_from_index: _Optional[int] = ..., failures: _Optional[_Iterable[_Union[BackupFailure, _Mapping]]] = ..., second_target: _Optional[str] = ..., scrub: _Optional[_Union[ScrubStatus, _Mapping]] = ..., test_restore_incomplete: bool = ..., earlier_timelines: _Optional[_Iterable[_Union[EarlierTimeline, _Mapping]]] = ...) -> None: ...
 
 class EarlierTimeline(_message.Message):
     __slots__ = ("name", "backups", "bytes", "problem")

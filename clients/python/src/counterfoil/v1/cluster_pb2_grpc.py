@@ -127,8 +127,9 @@ class ClusterServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def UpgradeCluster(self, request, context):
-        """Raises the feature level to the newest level that the leader supports, provided that every member supports it. This
-        is irreversible: versions that do not support the level can no longer be members.
+        """Raises the feature level to the newest level that the leader supports, or reports the member that prevents it. The
+        leader also does this by itself, as soon as every member supports the level and none has `cluster.hold_level`. A
+        raise is irreversible: versions that do not support the level can no longer be members.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -152,7 +153,7 @@ class ClusterServiceServicer(object):
         """Accepts the loss of the objects of corrupt volumes that the leader's scrub has found without an intact copy. They
         then no longer raise an alarm, or block restores and retention; a later loss does. Reading a missing event fails
         with HISTORY_LOST. Nothing is deleted from the archive, and the acceptance ends for an object that becomes intact
-        again. Requires feature level 4.
+        again.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -66,8 +66,8 @@ class CommandServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def Preview(self, request, context):
-        """Returns the result that a command on a transfer or a transaction would have now. It changes no balance and does not use
-        the command's id, but it is ordered with other commands through the log. Requires feature level 5.
+        """Returns the result that a command on a transfer or a transaction would have now. It changes no balance and does not
+        use the command's id, but it is ordered with other commands through the log.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

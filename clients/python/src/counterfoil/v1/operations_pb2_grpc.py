@@ -127,8 +127,8 @@ class OperationServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def DisassembleProducts(self, request, context):
-        """Executes Disassemble or Salvage. Unlike those commands, it applies the lot rules below feature level 4 too, and a
-        violation fails with INVALID_ARGUMENT and a message that names the work orders or lots to choose from.
+        """Executes Disassemble or Salvage. Unlike with those commands, a violation of the lot rules fails with
+        INVALID_ARGUMENT and a message that names the work orders or lots to choose from.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -149,7 +149,7 @@ class OperationServiceServicer(object):
         raise NotImplementedError('Method not implemented!')
 
     def RepriceOrder(self, request, context):
-        """Changes only an order's limit price. Unlike AmendOrder, it also works below feature level 3.
+        """Changes only an order's limit price. AmendOrder can do the same.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
