@@ -1,6 +1,6 @@
 /** Pipelines 200 trades through a session, and follows the buyer's fills and balance. */
 
-import type { Client } from "counterfoil";
+import { type Client, parseAmount } from "counterfoil";
 
 const [BUYER, SELLER, TRADES] = [1001n, 1002n, 200];
 
@@ -11,7 +11,8 @@ export async function run(client: Client, log: (line: string) => void): Promise<
 
 async function trade(client: Client, log: (line: string) => void): Promise<void> {
   const session = client.session();
-  const order = { marketId: "AAPL/USD", limitPrice: 187_30n };
+  const marketId = "AAPL/USD";
+  const order = { marketId, limitPrice: parseAmount("187.30", await client.priceScale(marketId)) };
   await session.execute({ newOrder: { ...order, accountId: SELLER, side: "SELL", quantity: BigInt(TRADES) } });
   const results = Array.from({ length: TRADES }, () =>
     session.execute({ newOrder: { ...order, accountId: BUYER, side: "BUY", quantity: 1n } }),

@@ -76,6 +76,15 @@ export class Client {
     }
   }
 
+  /** Returns the scale of a market's prices, for `parseAmount` and `formatAmount`. It never changes. */
+  async priceScale(marketId: number | string, options: CallOptions = {}): Promise<number> {
+    const { market } = await this.call("GetMarket", { marketId }, options);
+    if (!market) throw new Error("the response has no market");
+    const { asset } = await this.call("GetAsset", { assetId: market.quoteAssetId }, options);
+    if (!asset) throw new Error("the response has no asset");
+    return asset.scale + market.priceDecimals;
+  }
+
   /** Creates a pipelined session, which has its own WebSocket and keeps the order of commands across failovers. */
   session(options: CallOptions = {}): Session {
     return new Session(this.#cluster, options);

@@ -1,21 +1,22 @@
 /** The state that a client's calls share: the endpoints, the current node and the credentials. */
 
 import { NodeMonitor } from "./failover.js";
+import { environmentVariable } from "./node.js";
 import type { ClientOptions } from "./options.js";
+import { chooseTransports, type Transports } from "./tls.js";
 
 const FAILOVER_MS = 3_000;
-const API_LEVELS = [3, 4, 5];
-/** `fetch` joins the values of a repeated header with this text, which a value may contain too. */
-const SEPARATOR = ", ";
+/** The client always declares a level, because a node of version 0.4.0 would otherwise apply other meanings. */
+const API_LEVEL_OLDEST = 5;
+const API_LEVEL_NEWEST = 6;
 /** The longest delay that `setTimeout` supports. A longer timer would fire at once. */
 export const DELAY_MAX_MS = 2 ** 31 - 1;
 
 export class Cluster {
   readonly options: ClientOptions;
   readonly failoverMs: number;
-  readonly apiLevel: number | undefined;
-  /** The highest feature level that a node has reported. It only rises. */
-  featureLevel = 1;
+  readonly apiLevel: number;
+  readonly transports: Transports;
   /** The cancel functions of the calls, streams and sessions in progress. */
   readonly operations = new Set<() => void>();
   isClosed = false;
@@ -27,8 +28,6 @@ export class Cluster {
   endpoint: string;
   readonly endpoints: string[];
   readonly #monitors = new Map<string, NodeMonitor>();
-  /** The warnings that were logged, each between two separators. */
-  readonly #warnings: string[] = [];
 
   constructor(options: ClientOptions) {
     if (!Array.isArray(options?.endpoints) || options.endpoints.length === 0) {
@@ -45,6 +44,7 @@ export class Cluster {
     }
     const hasToken = options.token !== undefined || options.providerToken !== undefined;
     this.endpoints = [...new Set(options.endpoints.map((text) => parseEndpoint(text, hasToken)))];
+    this.transports = chooseTransports(options, this.endpoints);
     this.endpoint = this.endpoints[0] as string;
     this.isLedgerSettled = this.ledgerId !== undefined || this.endpoints.length < 2;
     for (const endpoint of this.endpoints) {
@@ -68,15 +68,6 @@ export class Cluster {
     return token;
   }
 
-  /** Logs those warnings of a response's header that are new. */
-  warn(header: string): void {
-    let text = SEPARATOR + header + SEPARATOR;
-    for (const logged of this.#warnings) text = text.replace(logged, SEPARATOR);
-    if (text === SEPARATOR || this.#warnings.some((logged) => logged.includes(text))) return;
-    this.#warnings.push(text);
-    console.warn(`counterfoil: ${text.slice(SEPARATOR.length, -SEPARATOR.length)}`);
-  }
-
   /** Moves on from a failed node, unless another call already has. */
   failOver(failed: string): void {
     if (failed !== this.endpoint) return;
@@ -89,17 +80,25 @@ export function checkDuration(name: string, milliseconds: number): number {
   throw new RangeError(`${name} must be a positive number of milliseconds`);
 }
 
-/** Returns the level of the option, or else of the environment, which a browser does not have. */
-function declaredApiLevel(option: number | undefined): number | undefined {
-  const expected = `expected one of the levels that this client knows: ${API_LEVELS.join(", ")}`;
-  if (option !== undefined) {
-    if (!API_LEVELS.includes(option)) throw new RangeError(`invalid apiLevel ${option}: ${expected}`);
-    return option;
+/** Returns the level of the option, or else of the environment, or else the oldest. */
+function declaredApiLevel(option: number | undefined): number {
+  if (option !== undefined) return checkApiLevel("apiLevel", option);
+  const text = environmentVariable("COUNTERFOIL_API_LEVEL");
+  if (text === undefined) return API_LEVEL_OLDEST;
+  return checkApiLevel("COUNTERFOIL_API_LEVEL", /^\d+$/.test(text) ? Number(text) : text);
+}
+
+function checkApiLevel(name: string, level: unknown): number {
+  if (typeof level !== "number" || !Number.isInteger(level) || level > API_LEVEL_NEWEST) {
+    throw new RangeError(
+      `invalid ${name} ${level}: expected an integer from ${API_LEVEL_OLDEST} to ${API_LEVEL_NEWEST}`,
+    );
   }
-  const { process } = globalThis as { process?: { env?: { COUNTERFOIL_API_LEVEL?: string } } };
-  const text = process?.env?.COUNTERFOIL_API_LEVEL;
-  const level = API_LEVELS.find((known) => String(known) === text);
-  if (text && !level) throw new RangeError(`invalid COUNTERFOIL_API_LEVEL ${text}: ${expected}`);
+  if (level < API_LEVEL_OLDEST) {
+    const problem = `API levels below ${API_LEVEL_OLDEST} are no longer supported`;
+    const remedy = 'Follow "Before you upgrade to 0.5.0" in CHANGELOG.md, then remove the declaration';
+    throw new RangeError(`invalid ${name} ${level}: ${problem}. ${remedy}`);
+  }
   return level;
 }
 

@@ -1,5 +1,6 @@
 /** Converts messages to and from the API's JSON, in which 64-bit integers are strings and defaults are omitted. */
 
+import type { CreateAssetInput } from "./generated/api.js";
 import { MESSAGES } from "./generated/schema.js";
 
 interface Field {
@@ -8,8 +9,6 @@ interface Field {
 }
 
 const DEFAULTS: Readonly<Record<string, unknown>> = { bigint: 0n, number: 0, boolean: false, string: "" };
-/** From this API level, the node refuses a zero that would mean the full amount. */
-const ZERO_REFUSED_SINCE = 5;
 const parsed = new Map<string, Map<string, Field>>();
 
 function fieldsOf(message: string): Map<string, Field> {
@@ -26,42 +25,38 @@ function fieldsOf(message: string): Map<string, Field> {
 }
 
 /** Returns a request as JSON text. Throws a `TypeError` for a value that JSON would silently change. */
-export function encode(message: string, request: object, apiLevel = 0): string {
-  return JSON.stringify(encodeValue(message, request, "request", apiLevel));
+export function encode(message: string, request: object): string {
+  return JSON.stringify(encodeValue(message, request, "request"));
 }
 
-function encodeValue(type: string, value: unknown, path: string, apiLevel: number): unknown {
+function encodeValue(type: string, value: unknown, path: string): unknown {
   if (typeof value === "string" || typeof value === "boolean") return value;
   if (typeof value === "bigint") return value.toString();
   if (typeof value === "number" && type === "bigint") {
     throw new TypeError(`${path} must be a bigint, but is the number ${value}`);
   }
+  // JSON.stringify writes a safe integer without a point or an exponent, both of which a node refuses.
   if (Number.isSafeInteger(value)) return value;
   if (value instanceof Date && !Number.isNaN(value.getTime())) return value.toISOString();
-  if (Array.isArray(value)) return value.map((item, index) => encodeValue(type, item, `${path}[${index}]`, apiLevel));
-  // JSON has null for NaN, and the node reads null as 0, which can mean "the whole amount".
+  if (Array.isArray(value)) return value.map((item, index) => encodeValue(type, item, `${path}[${index}]`));
+  // JSON has null for NaN, and a node reads null as an omitted field.
   if (Object.prototype.toString.call(value) !== "[object Object]") {
     throw new TypeError(`${path} has the invalid value ${String(value)}`);
   }
-  if (apiLevel < ZERO_REFUSED_SINCE) checkZeroAmount(type, value as object, path);
+  if (type === "CreateAsset") checkScale(value as CreateAssetInput, path);
   const fields = fieldsOf(type);
   const members = Object.entries(value as object).filter(([, member]) => member !== undefined);
   // Members that are not in the schema are passed on: the node accepts text keys, and refuses unknown names.
   return Object.fromEntries(
-    members.map(([name, member]) => [
-      name,
-      encodeValue(fields.get(name)?.type ?? "", member, `${path}.${name}`, apiLevel),
-    ]),
+    members.map(([name, member]) => [name, encodeValue(fields.get(name)?.type ?? "", member, `${path}.${name}`)]),
   );
 }
 
-/** Reports a zero that would move the full amount, because it is probably the result of a calculation. */
-function checkZeroAmount(type: string, { amount }: { amount?: unknown }, path: string): void {
-  if (amount !== 0n && amount !== "0") return;
-  const problem = `${path}.amount is 0, which means the full amount: omit the field if you intend that`;
-  if (type === "RefundTransferRequest") throw new RangeError(problem);
-  // Programs for version 0.2.0 may rely on this zero.
-  if (type === "PostPending") console.warn(`counterfoil: ${problem}`);
+/** Refuses a currency without a scale, which would permanently have no minor unit. */
+function checkScale({ kind, scale }: CreateAssetInput, path: string): void {
+  if ((kind === "CURRENCY" || kind === "ASSET_KIND_CURRENCY") && scale === undefined) {
+    throw new TypeError(`${path}.scale is required for a currency: pass its decimal places, such as 2 for cents`);
+  }
 }
 
 /** Converts parsed JSON to a message, in place. Fields that this client does not know stay as they are. */

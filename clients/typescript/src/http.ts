@@ -7,7 +7,6 @@ import type { Waiter } from "./failover.js";
 import type { Calls } from "./generated/api.js";
 import { METHODS } from "./generated/schema.js";
 import { checkLedgers, requiresLedgerCheck } from "./ledgers.js";
-import { checkApiLevel, requiresLevelCheck } from "./levels.js";
 import type { CallOptions } from "./options.js";
 import { post } from "./post.js";
 import { type Attempt, Retry } from "./retry.js";
@@ -20,26 +19,16 @@ export async function call(
 ): Promise<unknown> {
   if (!Object.hasOwn(METHODS, name) || METHODS[name].isStream) throw new TypeError(`${name} is not a unary method`);
   const { path, input, output, isIdempotent } = METHODS[name];
-  const body = encode(input, request, cluster.apiLevel);
+  const body = encode(input, request);
   return withRetries(cluster, isIdempotent, options, async (attempt, signal) => {
-    if (requiresChecks(cluster, path)) await runChecks(cluster, path, attempt, signal);
+    if (requiresLedgerCheck(cluster, path)) await checkLedgers(cluster, attempt, signal);
     return decode(output, await post(cluster, attempt, path, body, signal));
   });
 }
 
-/** Returns whether the ledger ids or the API level must be checked before a request for `path`. */
-export function requiresChecks(cluster: Cluster, path: string): boolean {
-  return requiresLedgerCheck(cluster, path) || requiresLevelCheck(cluster, path);
-}
-
-/** Runs those checks before a WebSocket is opened. */
-export function confirm(cluster: Cluster, path: string, options: CallOptions): Promise<void> {
-  return withRetries(cluster, true, options, (attempt, signal) => runChecks(cluster, path, attempt, signal));
-}
-
-async function runChecks(cluster: Cluster, path: string, attempt: Attempt, signal: AbortSignal): Promise<void> {
-  if (requiresLedgerCheck(cluster, path)) await checkLedgers(cluster, attempt, signal);
-  if (requiresLevelCheck(cluster, path)) await checkApiLevel(cluster, attempt, signal);
+/** Compares the ledger ids of the endpoints, with retries, before a session opens its WebSocket. */
+export function confirmLedger(cluster: Cluster, options: CallOptions): Promise<void> {
+  return withRetries(cluster, true, options, (attempt, signal) => checkLedgers(cluster, attempt, signal));
 }
 
 async function withRetries<T>(

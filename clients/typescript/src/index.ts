@@ -6,5 +6,5 @@ export { Client, type PagedMethod } from "./client.js";
 export { newId } from "./commands.js";
 export { CommandRejectedError, RequestError } from "./errors.js";
 export type * as api from "./generated/api.js";
-export type { BookOptions, CallOptions, ClientOptions, StreamOptions } from "./options.js";
+export type { BookOptions, CallOptions, ClientOptions, StreamOptions, TlsOptions } from "./options.js";
 export type { Session } from "./session.js";

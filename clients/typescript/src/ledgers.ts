@@ -15,8 +15,6 @@ const WAIT_FACTOR = 4;
 const WAIT_MIN_MS = 100;
 /** The minimum until a majority has responded. */
 const MAJORITY_WAIT_MS = 1_000;
-/** From this API level, calls pin the ledger id, as streams and sessions always do. */
-const PINS_SINCE = 5;
 
 /** Returns whether a request for `path` must wait for `checkLedgers`. */
 export function requiresLedgerCheck(cluster: Cluster, path: string): boolean {
@@ -33,7 +31,7 @@ export async function checkLedgers(cluster: Cluster, attempt: Attempt, signal: A
     const message = `${problem}. Remove the wrong endpoint, or set the option ledgerId`;
     throw new RequestError({ code: "FAILED_PRECONDITION", reason: "MIXED_LEDGERS", message });
   }
-  if ((cluster.apiLevel ?? 0) >= PINS_SINCE) cluster.ledgerId ??= [...endpoints.keys()][0];
+  cluster.ledgerId ??= [...endpoints.keys()][0];
   // Without any response, the write itself reports the cause, and its retry compares again.
   if (ids.size > 0) cluster.isLedgerSettled = true;
 }
@@ -66,7 +64,7 @@ async function survey(cluster: Cluster, attempt: Attempt, signal: AbortSignal): 
 
 /** Returns a node's ledger id, which may be empty, or `undefined` if the node is down or not in the pinned cluster. */
 async function fetchLedgerId(cluster: Cluster, attempt: Attempt, signal: AbortSignal): Promise<string | undefined> {
-  const probe = { ...attempt, isUndeclared: true, isUnpinned: true };
+  const probe = { ...attempt, isUnpinned: true };
   try {
     return ((await post(cluster, probe, METHODS.GetStatus.path, "{}", signal)) as { ledgerId?: string }).ledgerId ?? "";
   } catch (error) {

@@ -32,16 +32,30 @@ export interface ClientOptions extends Omit<CallOptions, "signal"> {
   clusterId?: string;
   /** Like `clusterId`, but also tells clusters of the same name apart. By default, the first WebSocket supplies it. */
   ledgerId?: string;
-  /** Declares that the program adds a market's `priceDecimals` to the scale of its prices. Only then can it use such a market. */
+  /** @deprecated It has no effect: every client can use a market with `priceDecimals`. */
   finePrices?: boolean;
-  /** The API level that the program was written for. The default is COUNTERFOIL_API_LEVEL, or else no declaration. */
+  /** The lowest feature level that the program needs. The default is COUNTERFOIL_API_LEVEL, or 5. */
   apiLevel?: number;
   /** The silence after which the client tries another node, in milliseconds. The default is 3,000. */
   failoverMs?: number;
-  /** Replaces the global `fetch`, for example to present a client certificate. */
+  /** In Node.js: the files for TLS. By default, the client trusts the system and the file in NODE_EXTRA_CA_CERTS. */
+  tls?: TlsOptions;
+  /** Replaces the global `fetch`. */
   fetch?: (url: string, init: RequestInit) => Promise<Response>;
   /** Replaces `new WebSocket(url)`. */
   createWebSocket?: (url: string) => WebSocket;
+}
+
+/** The paths of the PEM files for TLS. The client reads them when it is created. */
+export interface TlsOptions {
+  /** The CA that signed the nodes' certificates. The client refuses the nodes that a revocation list in it names. */
+  ca: string;
+  /** The client's certificate. A client with a token needs none. */
+  certificate?: string;
+  /** The private key of `certificate`. */
+  key?: string;
+  /** The name to verify in the nodes' certificates, if it differs from the host in the endpoint. */
+  serverName?: string;
 }
 
 export interface BookOptions extends CallOptions {

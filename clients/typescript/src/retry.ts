@@ -18,8 +18,6 @@ export interface Attempt {
   token: string | undefined;
   /** The deadline of the whole operation. */
   timeoutMs?: number;
-  /** Omits the API level. */
-  isUndeclared?: boolean;
   /** Omits the ledger id. */
   isUnpinned?: boolean;
 }

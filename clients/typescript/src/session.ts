@@ -16,7 +16,8 @@ import {
 } from "./errors.js";
 import type { CancelSessionAfterInput, CommandInput, CommandResult, SessionResponse } from "./generated/api.js";
 import { METHODS } from "./generated/schema.js";
-import { confirm, requiresChecks } from "./http.js";
+import { confirmLedger } from "./http.js";
+import { requiresLedgerCheck } from "./ledgers.js";
 import type { CallOptions } from "./options.js";
 import { type Attempt, Retry } from "./retry.js";
 import { checkSize, Socket, type SocketCall } from "./socket.js";
@@ -87,7 +88,7 @@ export class Session {
       }
       this.#pending.push({ ...this.#request(commands), caller: { resolve, reject } });
       if (this.#call || this.#isConnecting) this.#flush();
-      else this.#connectAfterChecks();
+      else this.#connectAfterCheck();
     });
   }
 
@@ -100,7 +101,7 @@ export class Session {
 
   #request(input: readonly CommandInput[]): Request {
     const [number, commands] = [++this.#lastNumber, input.map(withId)];
-    const params = encode(METHODS.Session.input, { requestNumber: number, commands }, this.#cluster.apiLevel);
+    const params = encode(METHODS.Session.input, { requestNumber: number, commands });
     return { number, commands, params: checkSize(params) };
   }
 
@@ -114,14 +115,13 @@ export class Session {
     return timers.map((timer) => this.#request([timer]));
   }
 
-  #connectAfterChecks(): void {
-    const { path } = METHODS.Session;
-    if (!requiresChecks(this.#cluster, path)) {
+  #connectAfterCheck(): void {
+    if (!requiresLedgerCheck(this.#cluster, METHODS.Session.path)) {
       this.#connect();
       return;
     }
     this.#isConnecting = true;
-    confirm(this.#cluster, path, { ...this.#options, signal: this.#retry.signal }).then(
+    confirmLedger(this.#cluster, { ...this.#options, signal: this.#retry.signal }).then(
       () => this.#connect(),
       (failure: unknown) => this.#end(failure),
     );
@@ -154,7 +154,7 @@ export class Session {
     this.#call = undefined;
     this.#isConnecting = true;
     this.#retry.failed(error, attempt).then(
-      () => this.#connectAfterChecks(),
+      () => this.#connectAfterCheck(),
       (failure: unknown) => this.#end(failure),
     );
   }

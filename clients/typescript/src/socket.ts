@@ -17,7 +17,6 @@ export interface ServerMessage {
   ping?: number;
   pong?: number;
   ledgerId?: string;
-  acceptsTimeline?: boolean;
   open?: { fromSequence?: string; timeline?: string };
   sequence?: string;
   data?: unknown;
@@ -73,17 +72,18 @@ export class Socket implements Waiter {
     this.#cluster = cluster;
     this.#monitor = cluster.monitor(endpoint);
     this.endpoint = endpoint;
-    this.#socket = (cluster.options.createWebSocket ?? createWebSocket)(
-      socketUrl(endpoint, clientId, cluster.apiLevel),
-    );
+    this.#socket = cluster.transports.createWebSocket(socketUrl(endpoint, cluster.apiLevel, clientId));
     this.#socket.onopen = (): void => {
       for (const text of this.#unsent ?? []) this.#socket.send(text);
       this.#unsent = undefined;
       this.#silentChecks = 0;
     };
     this.#socket.onmessage = (event: MessageEvent<string>): void => this.#receive(event.data);
-    this.#socket.onerror = this.#socket.onclose = (): void => {
-      const hint = "failed to open a WebSocket; check the address, the certificate and console.cors_origins";
+    this.#socket.onerror = this.#socket.onclose = (event?: unknown): void => {
+      // The platform's WebSocket does not report the cause.
+      const cause =
+        event instanceof Error ? event.message : "check the address, the certificate and console.cors_origins";
+      const hint = `failed to open a WebSocket: ${cause}`;
       this.#close(connectionFailed(`${endpoint}: ${this.#unsent ? hint : "the connection was lost"}`));
     };
     this.#watchdog = setInterval(() => this.#checkSilence(), cluster.failoverMs / SILENT_CHECKS_MAX);
@@ -107,29 +107,20 @@ export class Socket implements Waiter {
     timeline?: string,
   ): SocketCall {
     // The response to Authenticate is not awaited: if authentication fails, the call below fails with the same error.
-    if (!timeline && (this.#lastId === 0 || token !== this.#token)) this.#authenticate(++this.#lastId, token);
+    if (this.#lastId === 0 || token !== this.#token) this.#authenticate(token);
     const id = ++this.#lastId;
-    const begin = ({ acceptsTimeline }: ServerMessage): void => {
-      const position = acceptsTimeline ? `,"timeline":${JSON.stringify(timeline)}` : "";
-      this.#listeners.set(id, listener);
-      this.#send(`{"id":${id},"method":"${path}"${position}${params ? `,"params":${params}` : ""}}`);
-    };
-    if (timeline) {
-      // A node of version 0.2.0 would close the connection, so first learn whether this node accepts a timeline.
-      this.#listeners.set(id, { ...listener, onMessage: begin });
-      this.#authenticate(id, token);
-    } else {
-      begin({});
-    }
+    const position = timeline ? `,"timeline":${JSON.stringify(timeline)}` : "";
+    this.#listeners.set(id, listener);
+    this.#send(`{"id":${id},"method":"${path}"${position}${params ? `,"params":${params}` : ""}}`);
     return { send: (request) => this.#send(`{"id":${id},"params":${request}}`), cancel: () => this.#cancel(id) };
   }
 
-  #authenticate(id: number, token: string | undefined): void {
+  #authenticate(token: string | undefined): void {
     this.#token = token;
-    const { clusterId, finePrices } = this.#cluster.options;
-    // An older node refuses a member that it does not know.
-    const params = { token, ledgerId: this.#cluster.ledgerId, clusterId, finePrices: finePrices || undefined };
-    this.#send(JSON.stringify({ id, method: "Authenticate", params }));
+    const { ledgerId, options } = this.#cluster;
+    // Without `finePrices`, a node of version 0.4.0 refuses the markets that have `priceDecimals`.
+    const params = { token, ledgerId, clusterId: options.clusterId, finePrices: true };
+    this.#send(JSON.stringify({ id: ++this.#lastId, method: "Authenticate", params }));
   }
 
   #send(text: string): void {
@@ -200,13 +191,6 @@ export class Socket implements Waiter {
   }
 }
 
-/** The API level is in the URL because a node of version 0.3.0 would refuse it in `Authenticate`. */
-function socketUrl(endpoint: string, clientId: string | undefined, apiLevel: number | undefined): string {
-  const query = [clientId && `clientId=${clientId}`, apiLevel && `apiLevel=${apiLevel}`].filter(Boolean).join("&");
-  return `${endpoint.replace("http", "ws")}/v1/websocket${query && `?${query}`}`;
-}
-
-function createWebSocket(url: string): WebSocket {
-  if (typeof WebSocket !== "undefined") return new WebSocket(url);
-  throw new TypeError("WebSocket is not available: use Node.js 22, or run Node.js 20 with --experimental-websocket");
+function socketUrl(endpoint: string, apiLevel: number, clientId: string | undefined): string {
+  return `${endpoint.replace("http", "ws")}/v1/websocket?apiLevel=${apiLevel}${clientId ? `&clientId=${clientId}` : ""}`;
 }

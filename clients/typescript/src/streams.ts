@@ -35,9 +35,6 @@ export class Subscriber {
     const cursor = this.#cursor(name, request, { ...options, signal: retry.signal });
     let timeline = options.timeline;
     try {
-      if (http.requiresChecks(this.#cluster, path)) {
-        await http.confirm(this.#cluster, path, { ...options, signal: retry.signal });
-      }
       for (;;) {
         const attempt = retry.begin();
         try {

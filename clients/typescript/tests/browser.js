@@ -36,7 +36,7 @@ for (const [name, expected] of Object.entries(EXAMPLES)) {
     const inPage = async ([name, endpoints]) => {
       const [{ Client }, { run }] = [await import("/counterfoil.js"), await import(`/${name}.js`)];
       const [lines, retries] = [[], []];
-      await run(new Client({ endpoints, apiLevel: 5, onRetry: (error) => retries.push(error.reason) }), (line) => {
+      await run(new Client({ endpoints, onRetry: (error) => retries.push(error.reason) }), (line) => {
         if (lines.push(line) > 1) return;
         // The request is synchronous, so that the example cannot finish before the kill.
         const request = new XMLHttpRequest();

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { Client } from "counterfoil";
+import { Client, formatAmount, parseAmount } from "counterfoil";
 import { startCluster, until } from "./dev.js";
 
 const cluster = await startCluster();
@@ -192,18 +192,40 @@ test("a saved position resumes only on its own timeline", async () => {
   }
 });
 
-test("only a client that declares fine prices can use their market", async () => {
-  const fine = new Client({ endpoints, finePrices: true });
+test("the prices of a market with price decimals have their own scale", async () => {
   const limits = { tick: 1n, lot: 1n, quantityMax: 1000n, notionalMax: 1_000_000n };
   const terms = { marketId: 70, symbol: "FINE", baseAssetId: 3, quoteAssetId: 1, feeAccountId: 2n, priceDecimals: 2 };
-  await fine.execute({ createMarket: { ...terms, ...limits } });
-  await fine.execute({ amendMarket: { marketId: 70, unitFees: { takerPerUnit: 500_000n, minimum: 25n } } });
-  await fine.execute({ assignSelfTradeGroup: { accountId: 1001n, group: "ALONE" } });
-  const session = fine.session();
-  await session.execute(order("SELL", 100n, 4321n, 70));
-  assert.equal((await fine.execute(order("BUY", 100n, 4321n, 70))).order.fees, 50n);
-  await assert.rejects(client.execute(order("BUY", 1n, 4321n, 70)), { reason: "FINE_PRICES" });
-  await assert.rejects(client.book(70).next(), { reason: "FINE_PRICES" });
+  await client.execute({ createMarket: { ...terms, ...limits } });
+  await client.execute({ amendMarket: { marketId: 70, unitFees: { takerPerUnit: 500_000n, minimum: 25n } } });
+  await client.execute({ assignSelfTradeGroup: { accountId: 1001n, group: "ALONE" } });
+  const scale = await client.priceScale("FINE");
+  assert.deepEqual([scale, await client.priceScale(1)], [4, 2]);
+  const price = parseAmount("0.4321", scale);
+  const session = client.session();
+  await session.execute(order("SELL", 200n, price, 70));
+  const { fees, filledNotional } = (await client.execute(order("BUY", 100n, price, 70))).order;
+  assert.deepEqual([fees, filledNotional], [50n, 43_21n]);
+  const books = client.book(70, { depth: 1 });
+  assert.equal(formatAmount((await books.next()).value.asks[0].price, scale), "0.4321");
+  await books.return();
   await session.close();
-  await fine.close();
+});
+
+test("only an omitted amount is the full amount, and an omitted setting is kept", async () => {
+  const [accountId, assetId] = [79n, "USD"];
+  const balance = async () => (await client.call("GetAccount", { accountId })).balances[0];
+  await client.execute({ createAccount: { accountId } });
+  await client.execute({ setAccountAsset: { accountId, assetId, creditLimit: 500n } });
+  await client.execute({ setAccountAsset: { accountId, assetId, balanceMax: 900n } });
+  const transfer = { debitAccountId: accountId, creditAccountId: 1001n, assetId, amount: 300n, pending: true };
+  await client.execute({ key: "hold", transfer });
+  await assert.rejects(client.execute({ postPending: { transferKey: "hold", amount: 0n } }), { path: /amount$/ });
+  await client.execute({ postPending: { transferKey: "hold" } });
+  assert.equal((await balance()).posted, -300n);
+  const refund = { key: "refund", transferKey: "hold" };
+  await assert.rejects(client.call("RefundTransfer", { ...refund, amount: 0n }), { path: /amount$/ });
+  await client.call("RefundTransfer", refund);
+  await client.execute({ setAccountAsset: { accountId, assetId, creditLimit: 0n } });
+  const { posted, creditLimit, balanceMax } = await balance();
+  assert.deepEqual([posted, creditLimit, balanceMax], [0n, 0n, 900n]);
 });

@@ -75,9 +75,11 @@ export async function startCluster(...options) {
       if (line.startsWith("http:")) resolve();
     });
   });
-  const endpoints = [0, 1, 2].map((node) => `http://127.0.0.1:${port + 300 + node}`);
+  const scheme = options.includes("--secure") ? "https" : "http";
+  const endpoints = [0, 1, 2].map((node) => `${scheme}://127.0.0.1:${port + 300 + node}`);
   const leaderAt = async (endpoint) => Number((await new Client({ endpoints: [endpoint] }).call("GetStatus")).leaderId);
   return {
+    directory,
     endpoints,
     /** Waits until all nodes agree on a leader. Returns its process id, and the endpoints with the leader's first. */
     async leader() {

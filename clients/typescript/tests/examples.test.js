@@ -13,7 +13,7 @@ for (const [name, expected] of Object.entries(EXAMPLES)) {
     const { run } = await import(`../dist/examples/${name}.js`);
     const { pid, endpoints } = await cluster.leader();
     const [lines, retries] = [[], []];
-    const client = new Client({ endpoints, apiLevel: 5, onRetry: (error) => retries.push(error) });
+    const client = new Client({ endpoints, onRetry: (error) => retries.push(error) });
     t.after(() => client.close());
     await run(client, (line) => lines.push(line) === 1 && process.kill(pid, "SIGKILL"));
     // A new snapshot of an unchanged book repeats a line.

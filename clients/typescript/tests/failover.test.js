@@ -102,7 +102,7 @@ test("a silent node keeps its stream until another node becomes the leader", asy
   assert.deepEqual([state.urls.length, state.pings], [1, 1]);
   state.tenureMs = 0;
   await until(() => state.urls.length > 1);
-  assert.equal(state.urls[1], "wss://b.invalid/v1/websocket");
+  assert.equal(state.urls[1], "wss://b.invalid/v1/websocket?apiLevel=5");
 });
 
 test("the polls end with the last stream", async (t) => {

@@ -8,7 +8,6 @@ import { startCluster } from "./dev.js";
 
 const [A, B] = ["a".repeat(32), "b".repeat(32)];
 const MIXED = { code: "FAILED_PRECONDITION", reason: "MIXED_LEDGERS" };
-delete process.env.COUNTERFOIL_API_LEVEL;
 
 /** Returns a client of two fake nodes with these ledger ids. A node without an id never responds. */
 function scripted(t, ledgers, options = {}) {
@@ -18,7 +17,7 @@ function scripted(t, ledgers, options = {}) {
     const ledgerId = ledgers[endpoints.findIndex((endpoint) => url.startsWith(endpoint))];
     if (!ledgerId) return new Promise(() => {});
     if (url.endsWith("Submit")) writes.push(headers["counterfoil-ledger-id"]);
-    return Response.json(url.endsWith("GetStatus") ? { ledgerId, featureLevel: 5, featureLevelKnown: 5 } : {});
+    return Response.json(url.endsWith("GetStatus") ? { ledgerId } : {});
   };
   const createWebSocket = () => assert.fail("a WebSocket was opened");
   const client = new Client({ endpoints, fetch, createWebSocket, failoverMs: 600_000, ...options });
@@ -38,7 +37,7 @@ test("nothing is written until the endpoints agree", async (t) => {
   await client.call("Submit");
   ledgers[1] = B;
   await client.call("Submit");
-  assert.deepEqual(writes, [undefined, undefined]);
+  assert.deepEqual(writes, [A, A]);
 });
 
 test("an attempt that times out during the comparison is retried", async (t) => {
@@ -60,8 +59,8 @@ test("a distant endpoint is compared too", async (t) => {
 test("a pinned ledger is not compared, and a silent endpoint is not awaited", async (t) => {
   for (const [ledgers, options] of [
     [[A, B], { ledgerId: A }],
-    [[A, undefined], { apiLevel: 5 }],
-    [[A, undefined], { apiLevel: 5, timeoutMs: 980 }],
+    [[A, undefined], {}],
+    [[A, undefined], { timeoutMs: 980 }],
   ]) {
     const { client, writes } = scripted(t, ledgers, options);
     await client.call("Submit");

@@ -56,15 +56,37 @@ test("the first HTTP call carries a pinned ledger id", async (t) => {
   assert.throws(() => scripted(t, { ledgerId: "production" }), /invalid ledgerId/);
 });
 
-test("a zero that means the full amount is refused in a refund, and reported in a post", async (t) => {
-  const warn = t.mock.method(console, "warn", () => {});
-  const { client } = scripted(t, { fetch: async () => Response.json({ result: {}, results: [{}] }) });
-  await assert.rejects(client.call("RefundTransfer", { key: "b", transferKey: "a", amount: 0n }), /full amount/);
-  await client.call("RefundTransfer", { key: "b", transferKey: "a" });
-  await client.execute({ postPending: { transferKey: "a" } });
-  assert.equal(warn.mock.callCount(), 0);
-  await client.execute({ postPending: { transferKey: "a", amount: 0n } });
-  assert.match(warn.mock.calls[0].arguments[0], /postPending\.amount is 0/);
+test("a rejection has the status 422, or 200 from a node of version 0.4.0", async (t) => {
+  const rejection = "REJECTION_ID_REUSED";
+  for (const status of [422, 200]) {
+    const fetch = async () => Response.json({ result: { rejection } }, { status });
+    const { client } = scripted(t, { fetch, timeoutMs: 1_000 });
+    await assert.rejects(client.execute({ massCancel: {} }), { name: "CommandRejectedError", rejection });
+    assert.equal((await client.call("RefundTransfer", { key: "b" })).result.rejection, rejection);
+  }
+  const proxy = async () => Response.json({ message: "blocked" }, { status: 422 });
+  const { client } = scripted(t, { fetch: proxy, timeoutMs: 100 });
+  await assert.rejects(client.call("RefundTransfer", { key: "b" }), { name: "RequestError" });
+});
+
+test("a currency requires a scale", async (t) => {
+  const { client } = scripted(t, { fetch: async () => Response.json({ result: {} }) });
+  for (const kind of ["CURRENCY", "ASSET_KIND_CURRENCY"]) {
+    for (const sender of [client, client.session()]) {
+      await assert.rejects(sender.execute({ createAsset: { code: "CHF", kind } }), /createAsset\.scale is required/);
+    }
+    await client.execute({ createAsset: { code: "JPY", kind, scale: 0 } });
+  }
+  await client.execute({ createAsset: { code: "AAPL", kind: "SECURITY" } });
+});
+
+test("an integer is written without a point or an exponent", async (t) => {
+  const fetch = t.mock.fn(async () => Response.json({}));
+  const { client } = scripted(t, { fetch });
+  await client.call("ListTrades", { marketId: 1e9, fromSequence: 10n ** 21n, page: { size: -0 } });
+  const body = '{"marketId":1000000000,"fromSequence":"1000000000000000000000","page":{"size":0}}';
+  assert.equal(fetch.mock.calls[0].arguments[1].body, body);
+  for (const marketId of [1e21, 1.5, 1e-7]) await assert.rejects(client.call("ListTrades", { marketId }), TypeError);
 });
 
 test("a node of another cluster is skipped", async (t) => {
@@ -143,7 +165,7 @@ test("a stream resumes before its first message, with a renewed token, and after
   socket = await accept();
   assert.deepEqual(
     socket.sent.map((it) => it.params),
-    [{ token, ledgerId: "ab" }, { fromSequence: "57" }],
+    [{ token, ledgerId: "ab", finePrices: true }, { fromSequence: "57" }],
   );
   for (const sequence of ["60", "61", "62"]) {
     socket.reply({ sequence, data: { throughSequence: sequence }, padding: " ".repeat(5_000_000) });
@@ -194,7 +216,7 @@ test("a session registers its timer again with a new id, before it retries", asy
   const [{ id, ...timer }] = params.commands;
   assert.ok(id);
   assert.deepEqual(timer, { cancelSessionAfter: old.sent[2].params.commands[0].cancelSessionAfter });
-  const [query] = old.url.match(/\?clientId=[0-9a-f]{32}$/);
+  const [query] = old.url.match(/\?apiLevel=5&clientId=[0-9a-f]{32}$/);
   assert.deepEqual([socket.url, retried], [`wss://b.invalid/v1/websocket${query}`, old.sent[3]]);
   socket.reply({ data: { requestNumber: params.requestNumber, results: [{ rejection: "REJECTION_NOT_ALLOWED" }] } });
   // The pending command itself was not rejected: its outcome is unknown.
@@ -321,16 +343,11 @@ test("the package exports its manifest, which has no dependencies", () => {
   assert.equal(createRequire(import.meta.url)("counterfoil/package.json").dependencies, undefined);
 });
 
-test("a stream sends its timeline when it reconnects, except to a node of version 0.2.0", async (t) => {
+test("a stream sends its timeline when it reconnects", async (t) => {
   const { client, accept } = scripted(t);
   client.stream("StreamTrades", { marketId: 1 }).next();
-  let socket = await accept();
+  const socket = await accept();
   socket.reply({ open: { fromSequence: "5", timeline: "a" } });
-  for (const acceptsTimeline of [undefined, true]) {
-    socket.onclose();
-    socket = await accept();
-    socket.reply({ id: 1, acceptsTimeline, result: {} });
-    assert.equal(socket.sent[1].timeline, acceptsTimeline && "a");
-    socket.reply({ id: 1, open: { fromSequence: "5" } });
-  }
+  socket.onclose();
+  assert.equal((await accept()).sent[1].timeline, "a");
 });
