@@ -5,7 +5,7 @@ use serde_json::json;
 use super::args::{ConfigSource, Output};
 use super::certs::access_instructions;
 use super::error::CliError;
-use super::terminal::{print, print_json};
+use super::terminal::{print, print_json, warn};
 use crate::config::Config;
 use crate::node::restore::Recovery;
 use crate::replication::membership::recover::Survivor;
@@ -32,6 +32,9 @@ pub struct Args {
     /// drill, because it would stop the healthy cluster
     #[arg(long)]
     fence: bool,
+    /// Recover even if the backups are newer than this node's log and revoke access, or if they cannot be read
+    #[arg(long)]
+    allow_missing_revocations: bool,
     /// Output format
     #[arg(long, value_enum, default_value_t)]
     output: Output,
@@ -42,6 +45,12 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     let recovery = Recovery::open(&mut config)?;
     if args.output == Output::Table {
         print(&warning(&config, &recovery.survivor, args.fence))?;
+    }
+    if !args.allow_missing_revocations {
+        match recovery.check_revocations(&config) {
+            Err(error) if args.dry_run => warn(&format!("the recovery would be refused: {error}")),
+            checked => checked?,
+        }
     }
     let report = facts(&recovery.survivor, recovery.cluster, args.i_accept_data_loss);
     if args.i_accept_data_loss {

@@ -11,9 +11,9 @@ use super::terminal::{REFRESH_INTERVAL, print, print_json, progress_bar, warn};
 use crate::client::dates;
 use crate::config::Config;
 use crate::core::archive::EventRange;
-use crate::core::types::{Sequence, Timestamp};
+use crate::core::types::{PrincipalName, Sequence, Timestamp};
 use crate::node::cluster_id;
-use crate::node::restore::{Restore, RestoreError, RestoreReport, catalogue_of};
+use crate::node::restore::{AccessOptions, Restore, RestoreError, RestoreReport, catalogue_of};
 use crate::store::backup::plan::Goal;
 use crate::store::backup::restore::Tolerance;
 use crate::store::backup::{BackupError, Control, parse_time};
@@ -45,8 +45,15 @@ pub struct Args {
     /// retry of a command whose id is missing is executed again
     #[arg(long)]
     allow_missing_ids: bool,
-    /// Do not repeat the revocations of tokens and roles, and the suspensions, that the backups hold after the restore
-    /// point. A token that was stolen and revoked then works again
+    /// Make this principal an administrator of the new cluster. Required if the ledger would otherwise have access control
+    /// and no administrator
+    #[arg(long, value_name = "NAME", value_parser = principal_name)]
+    administrator: Option<PrincipalName>,
+    /// Restore even if the revocations after the restore point cannot all be read or repeated. The others are repeated
+    #[arg(long)]
+    allow_missing_revocations: bool,
+    /// Repeat no revocation, suspension or declined request from after the restore point, because an intruder made them.
+    /// Access control stays enabled
     #[arg(long)]
     skip_revocations: bool,
     /// Only print which backups would be read and which point would be reached
@@ -91,6 +98,11 @@ fn restore_time(text: &str) -> Result<Timestamp, &'static str> {
     time.ok_or("neither a time such as 2026-05-04T03:02:01Z nor nanoseconds since 1970")
 }
 
+fn principal_name(text: &str) -> Result<PrincipalName, &'static str> {
+    PrincipalName::new(text)
+        .ok_or("a principal name has 1 to 64 bytes, with no control characters or surrounding spaces")
+}
+
 impl From<RestoreError> for CliError {
     fn from(error: RestoreError) -> Self {
         match error {
@@ -124,8 +136,12 @@ pub fn run(args: &Args) -> Result<(), CliError> {
         (true, false) => Tolerance::MissingEvents,
         (false, false) => Tolerance::Nothing,
     };
-    let restore =
-        restore.rewinding_time(args.rewind_time).tolerating(tolerance).skipping_revocations(args.skip_revocations);
+    let access = AccessOptions {
+        administrator: args.administrator,
+        allows_missing_revocations: args.allow_missing_revocations,
+        skips_revocations: args.skip_revocations,
+    };
+    let restore = restore.rewinding_time(args.rewind_time).tolerating(tolerance).with_access(access);
     let report = if args.dry_run { restore.dry_run()? } else { restore_with_progress(&restore)? };
     for events in &report.gaps.events {
         warn(&format!("warning: the ledger is missing history within {events}"));
@@ -133,16 +149,8 @@ pub fn run(args: &Args) -> Result<(), CliError> {
     for events in &report.gaps.ids {
         warn(&format!("warning: the command ids of {events} are missing: a retry of such a command is executed again"));
     }
-    for events in &report.revocations.unread {
-        warn(&format!("warning: no backup has {events} intact, so any revocations among them are not repeated"));
-    }
-    if let [.., newest] = report.revocations.unreadable_backups.as_slice() {
-        warn(&format!(
-            "warning: some backups cannot be read, such as {newest}, so any revocations in them are not repeated"
-        ));
-    }
-    if report.revocations.enables_access_control {
-        warn(&"warning: access control was enabled after the restore point: run `counterfoil ctl access enable`");
+    for omission in report.revocations.omissions() {
+        warn(&format!("warning: some later restrictions of access may not be repeated: {omission}"));
     }
     print_report(args.output, report, &config)
 }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use counterfoil_core::types::Timestamp;
+use counterfoil_core::types::{PrincipalName, Timestamp};
 use counterfoil_machine as machine;
 use counterfoil_replication::backup::restore::create_cluster;
 use counterfoil_replication::membership::recover::Survivor;
@@ -12,6 +12,7 @@ use counterfoil_store::archive::Archive;
 use counterfoil_store::backup::check::survey;
 use counterfoil_store::backup::fallback::{restore_with_fallback, with_fallback, with_least_loss};
 use counterfoil_store::backup::manifest::TimelineFacts;
+use counterfoil_store::backup::objects::Timeouts;
 use counterfoil_store::backup::plan::{Catalogue, Goal, Plan};
 use counterfoil_store::backup::point::{self, Point};
 use counterfoil_store::backup::preflight::preflight;
@@ -61,6 +62,27 @@ pub enum RestoreError {
         /// Another way to continue, or an empty string.
         advice: &'static str,
     },
+    /// A restore cannot tell, or cannot repeat, how access was restricted after its point.
+    #[error(
+        "the restore is unfinished, because it cannot repeat every later restriction of access: {}. Run it again with \
+         --allow-missing-revocations and, before you admit clients, review `ctl access list` and the approval policy",
+        .0.join("; ")
+    )]
+    MissingRevocations(Vec<String>),
+    /// The backups restrict access after the end of the surviving node's log.
+    #[error(
+        "the backups are newer than this node's log, and a recovery would undo these later changes of access: {}. Use \
+         `counterfoil restore` instead, which loses fewer commands and keeps these changes, or add \
+         --allow-missing-revocations",
+        .0.join("; ")
+    )]
+    RevokedAfterLog(Vec<String>),
+    /// A recovery cannot compare the surviving node's log with the backups.
+    #[error(
+        "failed to check whether the backups revoke access after the end of this node's log: {0}. To recover without \
+         that check, add --allow-missing-revocations"
+    )]
+    BackupsUnread(BackupError),
     /// The backups could not be read or restored.
     #[error(transparent)]
     Backup(#[from] BackupError),
@@ -72,6 +94,18 @@ pub enum RestoreError {
     Fault(#[from] Fault),
 }
 
+/// An operator's decisions about the access that a restored ledger grants. By default, the restore fails unless it can
+/// repeat every later revocation.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct AccessOptions {
+    /// A principal to make an administrator.
+    pub administrator: Option<PrincipalName>,
+    /// Whether later revocations may be unknown, or impossible to repeat.
+    pub allows_missing_revocations: bool,
+    /// Whether no revocation is repeated. Access control stays enabled.
+    pub skips_revocations: bool,
+}
+
 /// A validated restore that has not written anything yet.
 pub struct Restore<'a> {
     config: &'a Config,
@@ -81,7 +115,7 @@ pub struct Restore<'a> {
     goal: Goal,
     node: Node,
     rewinds_time: bool,
-    skips_revocations: bool,
+    access: AccessOptions,
     tolerance: Tolerance,
 }
 
@@ -219,7 +253,7 @@ impl<'a> Restore<'a> {
             goal,
             node,
             rewinds_time: false,
-            skips_revocations: false,
+            access: AccessOptions::default(),
             tolerance: Tolerance::Nothing,
         })
     }
@@ -237,10 +271,10 @@ impl<'a> Restore<'a> {
         Self { rewinds_time, ..self }
     }
 
-    /// Sets whether the restored ledger keeps the access that was revoked after the restore point.
+    /// Sets the decisions about access.
     #[must_use]
-    pub fn skipping_revocations(self, skips_revocations: bool) -> Self {
-        Self { skips_revocations, ..self }
+    pub fn with_access(self, access: AccessOptions) -> Self {
+        Self { access, ..self }
     }
 
     /// Reports what [`Self::run`] would read and reach, without writing anything.
@@ -254,10 +288,8 @@ impl<'a> Restore<'a> {
     }
 
     fn revocations_after(&self, point: Point, control: &Control) -> Result<Revocations, BackupError> {
-        if self.skips_revocations {
-            return Ok(Revocations::default());
-        }
-        Revocations::read(self.vault, &self.catalogue, point.sequence, point.time, control)
+        let revocations = Revocations::read(self.vault, &self.catalogue, point.sequence, point.time, control)?;
+        Ok(if self.access.skips_revocations { revocations.skipped() } else { revocations })
     }
 
     fn preview(&self, all: &Catalogue, tolerance: Tolerance) -> Result<RestoreReport, BackupError> {
@@ -273,8 +305,8 @@ impl<'a> Restore<'a> {
     /// restored. `skipped` is called for each corrupt backup that is skipped in favour of another backup.
     ///
     /// # Errors
-    /// Returns an error if no intact backups cover the goal, if they refer to an archive that is unavailable, or if the
-    /// data directory cannot be written.
+    /// Returns an error if no intact backups cover the goal, if they refer to an archive that is unavailable, if
+    /// access would be wider than it was, or if the data directory cannot be written.
     ///
     /// # Panics
     /// Panics if the catalogue has a manifest that was not validated.
@@ -300,7 +332,13 @@ impl<'a> Restore<'a> {
         let parent = parent.expect("a restore has a backup, whose cluster ids were validated");
         let point = Point { sequence: restored.sequence, time: restored.time };
         let mut revocations = self.revocations_after(point, control)?;
-        let commands = revocations.commands_for(&restored.privileges)?;
+        let commands = revocations.commands_for(&restored.privileges, self.access.administrator)?;
+        // With TLS, the events that cannot be read may have enabled access control.
+        let has_access_control = commands.administrator.is_some() || config.tls.is_on();
+        let omissions = revocations.omissions();
+        if has_access_control && !omissions.is_empty() && !self.access.allows_missing_revocations {
+            return Err(RestoreError::MissingRevocations(omissions));
+        }
         restored.administrator = commands.administrator;
         let segment_bytes = config.store.log_segment_mib << 20;
         create_cluster(dir, &restored, (cluster, parent), node, &commands.proposals, segment_bytes)?;
@@ -357,6 +395,29 @@ impl Recovery {
             return Err(RestoreError::Setting { key: "cluster.name", reason });
         }
         Ok(Self { survivor, cluster, node })
+    }
+
+    /// Checks that the backups have no revocation that the node's log is missing. Only a cluster with TLS has access control.
+    ///
+    /// # Errors
+    /// Returns an error if they have one, or cannot be read.
+    pub fn check_revocations(&self, config: &Config) -> Result<(), RestoreError> {
+        // An interrupted recovery has already passed this check, and has changed the log.
+        if !config.tls.is_on() || !config.backup.is_on() || self.survivor.interrupted_cluster.is_some() {
+            return Ok(());
+        }
+        let revocations = self.revocations_in_backups(config).map_err(RestoreError::BackupsUnread)?;
+        let changes = [revocations.descriptions(), revocations.omissions()].concat();
+        if changes.is_empty() { Ok(()) } else { Err(RestoreError::RevokedAfterLog(changes)) }
+    }
+
+    fn revocations_in_backups(&self, config: &Config) -> Result<Revocations, BackupError> {
+        let vault = config.backup.targets().open(Timeouts::INTERACTIVE)?;
+        let cluster = self.survivor.identity.cluster;
+        let inventory = Inventory::read_for(vault.as_ref(), &Inventory::default(), Some(cluster))?;
+        let own = Lineage::new(cluster, &[]).cluster;
+        let (catalogue, _) = inventory.select(|lineage| lineage.cluster == own);
+        Revocations::after_log(vault.as_ref(), &catalogue.backups, self.survivor.last)
     }
 
     /// Makes the node the only voter of the new cluster. This cannot be undone. If `fences` is set, nodes of the old

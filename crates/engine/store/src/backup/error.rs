@@ -176,16 +176,34 @@ pub enum BackupError {
         /// The option of `restore` that selects that state.
         point: String,
     },
-    /// The revocations after the restore point would leave the restored ledger without an administrator.
+    /// The restored ledger would have access control, but no administrator.
     #[error(
-        "the restore is unfinished, because the revocations after its point would leave no administrator, or only one \
-         under an approval policy: {}. Run it again with --skip-revocations. Before you admit clients, appoint an \
-         administrator and repeat these revocations",
+        "the restore is unfinished, because the ledger would have access control and no administrator after these \
+         later changes: {}. Run it again with --administrator NAME",
         .revocations.join("; ")
     )]
     NoAdministrator {
         /// A description of each revocation.
         revocations: Vec<String>,
+    },
+    /// The revocations after the restore point would leave fewer administrators than the approval policy requires.
+    #[error(
+        "the restore is unfinished, because the approval policy requires two administrators, and fewer would remain \
+         after these later changes: {}. Choose a later point, or run it again with --skip-revocations and, before you \
+         admit clients, appoint two administrators and repeat these changes",
+        .revocations.join("; ")
+    )]
+    TooFewAdministrators {
+        /// A description of each revocation.
+        revocations: Vec<String>,
+    },
+    /// A restore cannot make this principal an administrator.
+    #[error("the restore is unfinished, because it cannot make {name} an administrator: {reason}")]
+    Appointment {
+        /// The principal.
+        name: String,
+        /// The cause and the remedy.
+        reason: &'static str,
     },
     /// The operation was cancelled.
     #[error("stopped")]

@@ -14,7 +14,7 @@
 //! | Storage, shared with the archive | [`vault`], [`objects`], [`encryption`], [`mirror`], [`inspect`] |
 //! | Writing and removing | [`write`](mod@write), [`pending`], [`retention`] |
 //! | Choosing backups | [`plan`], [`ranges`], [`point`], [`fallback`] |
-//! | Restoring | [`preflight`](mod@preflight), [`mod@restore`], [`revocations`] |
+//! | Restoring | [`preflight`](mod@preflight), [`mod@restore`], [`revocations`], [`privileges`] |
 //! | Checking | [`check`], [`expected`], [`trial`](mod@trial), [`verify`], [`ledger_record`] |
 //!
 //! All calls block, and a failed backup does not by itself stop the node.
@@ -46,6 +46,7 @@ pub mod pending;
 pub mod plan;
 pub mod point;
 pub mod preflight;
+pub mod privileges;
 pub mod ranges;
 mod replay;
 pub mod restore;

@@ -3,8 +3,8 @@
 use super::control::Control;
 use super::part::{BackupRecord, Entries, Entry, Records};
 use super::plan::{Plan, Until};
+use super::privileges::Privileges;
 use super::restore::{Gaps, RestoreOptions, Restored};
-use super::revocations::Privileges;
 use super::vault::Vault;
 use super::{BackupError, READ_BYTES, rewind, salvage};
 use crate::engine::{Engine, Payload};
