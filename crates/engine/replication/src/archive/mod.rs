@@ -29,7 +29,6 @@ use crate::scrub::{Scrub, ScrubOptions};
 use counterfoil_core::archive::{AcceptedLoss, ArchiveStep, EventRange, Horizons};
 use counterfoil_core::codec::Encode as _;
 use counterfoil_core::command::Proposal;
-use counterfoil_core::rules::LEASES_SINCE;
 use counterfoil_core::types::Timestamp;
 use counterfoil_machine as machine;
 use counterfoil_store::archive::upload::Source;
@@ -108,7 +107,6 @@ struct ArchiverState {
 /// The parts of the ledger that the archiver depends on.
 #[derive(Debug, Clone, Copy, Default)]
 struct LedgerStatus {
-    level: u32,
     time: Timestamp,
     horizons: Horizons,
     key_window: Option<Duration>,
@@ -128,8 +126,7 @@ impl Replica {
     /// Returns an error if this node is not the leader, or the proposal is not committed.
     pub async fn propose_archive_step(&self, step: ArchiveStep, time: Timestamp) -> Result<(), ProposeError> {
         // Only the sequencer detects stalls, and this proposal may be the first after one.
-        let follows_stall = self.principals().access_policy().level >= LEASES_SINCE;
-        let proposal = Proposal { archive: Some(step), follows_stall, ..Proposal::new(time, Vec::new()) };
+        let proposal = Proposal { archive: Some(step), follows_stall: true, ..Proposal::new(time, Vec::new()) };
         self.propose(proposal.to_bytes().into())?.await.map(drop)
     }
 }

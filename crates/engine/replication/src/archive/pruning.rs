@@ -68,7 +68,6 @@ impl Archiver {
     async fn observe(&self) -> Result<(), StoreError> {
         let state = self.0.replica.state();
         let status = state.read(|ledger| LedgerStatus {
-            level: ledger.feature_level(),
             time: ledger.time(),
             horizons: ledger.horizons(),
             key_window: ledger.key_window(),

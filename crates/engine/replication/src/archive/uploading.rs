@@ -6,7 +6,6 @@ use tokio::time::sleep;
 
 use super::{Archiver, INTERVAL, Task};
 use counterfoil_core::archive::{ArchiveStep, Volume};
-use counterfoil_core::rules::ARCHIVE_SINCE;
 use counterfoil_store::StoreError;
 use counterfoil_store::archive::upload::{discard, upload};
 use counterfoil_store::backup::Control;
@@ -28,10 +27,6 @@ impl Archiver {
             let first = previous.map_or(0, |volume| volume.end_segment);
             let ready = self.state().segments.next_volume(first, self.0.options.volume_bytes);
             let Some((end_segment, _)) = ready else { break };
-            if self.state().ledger.level < ARCHIVE_SINCE {
-                let reason = format!("archiving requires feature level {ARCHIVE_SINCE}: run `ctl cluster upgrade`");
-                return Err(StoreError::Archive { reason });
-            }
             let Some(volume) = self.upload_while_leader(previous, end_segment).await? else { break };
             self.add(volume).await;
         }

@@ -69,7 +69,11 @@ impl Control {
         self.bytes.load(Ordering::Relaxed)
     }
 
-    pub(crate) fn check(&self) -> Result<(), BackupError> {
+    /// Checks that the operation may continue.
+    ///
+    /// # Errors
+    /// Returns [`BackupError::Stopped`] once it is cancelled.
+    pub fn check(&self) -> Result<(), BackupError> {
         if self.stop.load(Ordering::Relaxed) { Err(BackupError::Stopped) } else { Ok(()) }
     }
 

@@ -13,9 +13,6 @@ use counterfoil_proto::raft::v1 as pb;
 /// A follower that lags by more entries than this is assigned no jobs.
 const LAG_MAX: u64 = 10_000;
 
-/// The first feature level whose programs know [`Trigger::Request`].
-const REQUESTED_JOBS_SINCE: u32 = 4;
-
 /// The reason a job was not started.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum RunError {
@@ -100,18 +97,11 @@ impl BackupManager {
 
     /// Assigns a job to another node. Returns the id of the backup being created or checked.
     async fn assign(&self, id: NodeId, node: &Node, work: &Work, trigger: Trigger) -> Result<String, String> {
-        let requested = trigger == Trigger::Request;
-        if requested {
-            let contact = self.shared.replica.contact(id, node).await.map_err(|error| error.to_string())?;
-            if contact.level < REQUESTED_JOBS_SINCE {
-                return Err("its version may return a job that started before the request".to_owned());
-            }
-        }
         let peers = &self.shared.replica.shared.peers;
         let request = pb::AssignBackupWorkRequest {
             header: Some(peers.route(id).header()),
             work: Some(wire::backup_work(work)),
-            requested,
+            requested: trigger == Trigger::Request,
         };
         let reply =
             peers.call(id, node, peers.config().call_timeout, &request).await.map_err(|error| error.to_string())?;

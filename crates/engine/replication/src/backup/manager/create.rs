@@ -1,6 +1,7 @@
 //! The job that creates a backup: it selects the parent, and writes and checks the backup.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use tokio::time::sleep;
 
@@ -9,14 +10,17 @@ use super::{BackupManager, ManagerInner};
 use crate::backup::log::RaftLog;
 use crate::backup::work::{Lane, Work};
 use crate::errors::ReadError;
-use counterfoil_core::rules::TIMELINES_SINCE;
 use counterfoil_core::types::LogIndex;
+use counterfoil_machine::Instant;
 use counterfoil_store::StoreError;
 use counterfoil_store::backup::check::Depth;
 use counterfoil_store::backup::plan::Catalogue;
 use counterfoil_store::backup::write::{BackupSpec, Origin, Point, write};
 use counterfoil_store::backup::{BackupError, Control, Kind, Manifest};
 use counterfoil_store::identity::NodeId;
+
+/// How long a backup waits for the snapshot that follows a raise of the feature level.
+const SNAPSHOT_WAIT_MAX: Duration = Duration::from_secs(600);
 
 impl BackupManager {
     /// Creates a backup, checks it, and triggers retention.
@@ -26,12 +30,15 @@ impl BackupManager {
         // guarantees that the end point is not before the parent's, even if the other lane completes a backup
         // meanwhile, and that the log has every entry from the snapshot to the end point.
         let parents = self.parents(lane, control).await?;
+        self.wait_for_snapshot_after_raise(control).await?;
         let guard = self.shared.hold.write(lane);
         let snapshots = self.shared.replica.shared.apply.snapshots().clone();
         let image = self.blocking(control, move |_, _| Ok(snapshots.send_latest()?)).await?;
         let end = self.point().await.map_err(|error| BackupError::NotCaughtUp { reason: error.to_string() })?;
-        // A chain from before an upgrade, or with a damaged start, would make this backup depend on the archive.
-        let kind = if end.format_level >= TIMELINES_SINCE && parents.lacks_command_ids() { Kind::Full } else { kind };
+        // Restoring a chain from before a raise would execute the old rules. A chain without its command ids would make
+        // this backup depend on the archive.
+        let follows_raise = parents.newest_full().is_some_and(|full| full.feature_level != end.feature_level);
+        let kind = if follows_raise || parents.lacks_command_ids() { Kind::Full } else { kind };
         // The next backup will need the entries after this one's end. Normally they are retained from the end of an
         // existing backup. If there is no such backup yet, this job must retain them itself.
         let keep_from = parents.newest().is_none().then(|| LogIndex(end.position.index.0 + 1));
@@ -49,6 +56,16 @@ impl BackupManager {
             Ok(())
         };
         self.blocking(control, job).await
+    }
+
+    /// Waits until the newest snapshot has the current feature level. After the time limit, an older image must do.
+    async fn wait_for_snapshot_after_raise(&self, control: &Control) -> Result<(), BackupError> {
+        let start = Instant::now();
+        while self.shared.replica.is_snapshot_due_after_raise() && start.elapsed() < SNAPSHOT_WAIT_MAX {
+            control.check()?;
+            sleep(JOB_PAUSE).await;
+        }
+        Ok(())
     }
 
     /// Returns the backups that a new backup may build on.

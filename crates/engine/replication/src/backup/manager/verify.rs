@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use super::{BackupManager, BackupManagerOptions};
 use crate::backup::work::{Lane, Trigger, Work};
 use counterfoil_core::injected_bugs::{self, Bug};
-use counterfoil_core::rules::TIMELINES_SINCE;
 use counterfoil_machine::Instant;
 use counterfoil_store::backup::check::{self, Depth, Finding, check_parts};
 use counterfoil_store::backup::inspect::{Extent, Inspector};
@@ -163,7 +162,6 @@ impl BackupManager {
 
     /// Builds the result of a check that just finished. Events up to sequence `kept` are recoverable.
     fn finding(&self, manifest: &Manifest, depth: Depth, problem: Option<&BackupError>, kept: u64) -> Finding {
-        let has_lineage = manifest.feature_level >= TIMELINES_SINCE || !manifest.timelines.is_empty();
         Finding {
             backup: manifest.id.clone(),
             depth,
@@ -173,7 +171,7 @@ impl BackupManager {
             log_applied: false,
             events: manifest.end.sequence,
             events_lost: manifest.end.sequence.saturating_sub(kept),
-            lineage: has_lineage.then(|| Lineage::of(manifest)),
+            lineage: Some(Lineage::of(manifest)),
         }
     }
 }
