@@ -11,9 +11,6 @@ x-settings: &settings
   COUNTERFOIL_TLS_NODE_CA_FILE: /certificates/node-ca.pem
   COUNTERFOIL_TLS_CLIENT_CA_FILE: /certificates/client-ca.pem
   COUNTERFOIL_TLS_ADMIT_TOKENS: "true"
-  COUNTERFOIL_SERVER_STRICT_AUTHORIZATION: "true"
-  COUNTERFOIL_SERVER_STRICT_COMMAND_IDS: "true"
-  COUNTERFOIL_SERVER_STRICT_CURRENCIES: "true"
   # For the health check, which authenticates with the node's own certificate.
   COUNTERFOIL_CA_FILE: /certificates/node-ca.pem
 

@@ -27,7 +27,7 @@ pub fn run(args: &Args) -> Result<(), CliError> {
             if let Some(fault) = node::check(&config).map_err(CliError::failed)? {
                 eprintln!("counterfoil: the node would start, but the other nodes would reject it: {fault}");
             }
-            for warning in service::exposed(serve::secret_files(&config)).into_iter().chain(node::warnings(&config)) {
+            for warning in service::exposed(serve::secret_files(&config)) {
                 warn(&format!("warning: {warning}"));
             }
             print("the configuration is valid")

@@ -254,8 +254,11 @@ class Cluster(ClusterApi):
         return self.directory / f"node-{node}.log"
 
     def start(self, *nodes: int, settings: Sequence[str] = ()) -> None:
-        """Starts the given nodes, or all members, with additional settings. Does not wait for them."""
+        """Starts the given nodes, or all members, with additional settings. Creates their targets, and does not wait."""
         overrides = [f"--set={setting}" for setting in (*self.settings, *settings)]
+        for override in overrides:
+            if directory := re.fullmatch(r"--set=(?:backup|archive)\.(?:second_)?target=(/.*)", override):
+                Path(directory[1]).mkdir(parents=True, exist_ok=True)
         for node in nodes or self.members:
             command = [*self._wrapper, self.binary, "serve", f"--config={self.config(node)}", *overrides]
             with self.log(node).open("ab") as log:

@@ -8,6 +8,7 @@ mod addresses;
 mod archive;
 mod backup;
 mod console;
+mod former_keys;
 mod host;
 mod oidc;
 mod raft;
@@ -25,6 +26,7 @@ use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
 
+use counterfoil_core::rules::LEVEL_FLOOR;
 use counterfoil_core::types::PrincipalName;
 use counterfoil_replication::config::PROPOSALS_MAX;
 use counterfoil_replication::membership::succession::SUCCESSOR_STEP;
@@ -83,6 +85,8 @@ pub struct NodeConfig {
     pub client_listen: SocketAddr,
     /// The listen address for the other nodes.
     pub raft_listen: SocketAddr,
+    /// Whether the node may listen on addresses other than loopback without TLS.
+    pub unprotected: bool,
     /// Number of async runtime threads that serve clients, or zero to derive it from the cores.
     pub runtime_threads: usize,
 }
@@ -111,8 +115,11 @@ pub struct ClusterConfig {
     pub auto_replace: bool,
     /// The initial members of a new cluster, including this node.
     pub members: Vec<MemberConfig>,
-    /// The name in the certificate of a new cluster's administrator. If set, access control is enabled from the start.
+    /// The name in the certificate of a new cluster's administrator. A new cluster with TLS requires it, and has access
+    /// control from the start.
     pub administrator: String,
+    /// The feature level above which the cluster does not rise, so that it can be rolled back, or zero for no hold.
+    pub hold_level: u32,
 }
 
 /// One member of the cluster.
@@ -166,6 +173,7 @@ impl Default for NodeConfig {
             data_dir: PathBuf::from("counterfoil-data"),
             client_listen: SocketAddr::from(([127, 0, 0, 1], 7400)),
             raft_listen: SocketAddr::from(([127, 0, 0, 1], 7500)),
+            unprotected: false,
             runtime_threads: 0,
         }
     }
@@ -178,6 +186,7 @@ impl Default for ClusterConfig {
             join: false,
             auto_replace: false,
             administrator: String::new(),
+            hold_level: 0,
             members: vec![MemberConfig {
                 id: 1,
                 client_endpoint: "127.0.0.1:7400".to_owned(),
@@ -264,6 +273,7 @@ impl Config {
         flags: &[String],
     ) -> Result<Self, ConfigError> {
         let mut table = Self::default().to_table();
+        former_keys::add(&mut table);
         if let Some((path, text)) = file {
             let given =
                 text.parse::<toml::Table>().map_err(|source| ConfigError::NotToml { path: path.to_owned(), source })?;
@@ -281,6 +291,7 @@ impl Config {
             })?;
             set(&mut table, key.trim(), value.trim(), "--set")?;
         }
+        former_keys::remove(&mut table);
         let mut config = Self::from_table(table)?;
         config.resolve_host()?;
         config.check()?;
@@ -352,6 +363,10 @@ impl Config {
             })?;
         }
         require(!self.cluster.name.is_empty(), "cluster.name", || "must not be empty".to_owned())?;
+        let hold = self.cluster.hold_level;
+        require(hold == 0 || hold >= LEVEL_FLOOR, "cluster.hold_level", || {
+            format!("{hold} is below {LEVEL_FLOOR}, the lowest feature level that this version serves")
+        })?;
         self.check_members()?;
         self.tls.check()?;
         self.oidc.check(&self.tls)?;
@@ -385,6 +400,19 @@ impl Config {
         PrincipalName::new(&self.cluster.administrator)
     }
 
+    /// Checks that a cluster which this node forms would have access control, if it has TLS.
+    pub(crate) fn check_administrator(&self) -> Result<(), ConfigError> {
+        require(
+            self.cluster.join || !self.tls.is_on() || self.administrator().is_some(),
+            "cluster.administrator",
+            || {
+                "a new cluster with TLS requires an administrator, or every certificate would have full access: set this \
+             key to the name in the administrator's certificate"
+                .to_owned()
+            },
+        )
+    }
+
     /// Runs the checks that apply only to a cluster that has not formed yet.
     ///
     /// # Errors
@@ -405,11 +433,12 @@ impl Config {
 
     /// Returns every numeric key with its value and allowed range. The maximums are far above any useful value; they
     /// only keep a typo from causing an overflow.
-    fn ranges(&self) -> [(&'static str, u64, RangeInclusive<u64>); 30] {
+    fn ranges(&self) -> [(&'static str, u64, RangeInclusive<u64>); 31] {
         let Self { node, raft, store, server, telemetry, .. } = self;
         [
             ("node.id", node.id, 1..=u64::MAX),
             ("node.runtime_threads", node.runtime_threads as u64, 0..=1_024),
+            ("cluster.hold_level", u64::from(self.cluster.hold_level), 0..=1_000),
             ("raft.heartbeat_ms", raft.heartbeat_ms, 1..=60_000),
             ("raft.election_min_ms", raft.election_min_ms, 1..=600_000),
             ("raft.election_max_ms", raft.election_max_ms, 1..=600_000),

@@ -47,7 +47,7 @@ use futures::future::BoxFuture;
 use tokio::net::TcpListener;
 use tokio::sync::{Notify, mpsc};
 
-pub use self::check::{check, warnings};
+pub use self::check::check;
 pub use self::cluster_id::{cluster_id, cluster_id_of};
 pub use self::error::NodeError;
 pub use self::identity::Conflict;
@@ -144,6 +144,10 @@ impl Node {
     pub async fn start_on<L: Bind>(mut config: Config, disk: Disk, links: Links) -> Result<Self, NodeError> {
         if counterfoil_store::identity::read(&disk, &config.node.data_dir)?.is_none() {
             config.check_new()?;
+            // A node with `node.host` may instead have lost its disk. It is checked when it is about to form a cluster.
+            if !config.node.is_identified_by_host() {
+                config.check_administrator()?;
+            }
         }
         adopt_stored_id(&mut config, &disk)?;
         let open_files = machine::raise_open_files_limit();
@@ -173,6 +177,7 @@ impl Node {
             sync_hung: Duration::from_millis(config.store.sync_hung_ms),
             held_log_bytes_max: config.backup.is_on().then_some(config.backup.log_mib << 20),
             join: config.cluster.join,
+            hold_level: Some(config.cluster.hold_level).filter(|level| *level != 0),
             predecessors: fencing::predecessors(&disk, &config.node.data_dir)?,
             ..configured
         };

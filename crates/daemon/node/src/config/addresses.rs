@@ -1,12 +1,12 @@
-//! Validates a node's listen addresses. Each service needs its own.
+//! Validates a node's listen addresses. Each service needs its own, and only TLS makes one safe beyond loopback.
 
 use std::net::SocketAddr;
 
 use super::{Config, ConfigError, require};
 
 impl Config {
-    /// Checks that no two services share an address, and that the console listens on a non-loopback address only with
-    /// TLS or with `console.unprotected`.
+    /// Checks that no two services share an address, and that the node listens beyond loopback only with TLS or with
+    /// `node.unprotected`.
     pub(super) fn check_addresses(&self) -> Result<(), ConfigError> {
         let (clients, nodes) = (self.node.client_listen, self.node.raft_listen);
         let is_free = |address: SocketAddr, others: &[SocketAddr]| address.port() == 0 || !others.contains(&address);
@@ -27,9 +27,25 @@ impl Config {
             require(is_free(address, &taken), key, || format!("the address is already used for {other_services}"))?;
             taken.push(address);
         }
-        let is_local = self.console.address().is_none_or(|address| address.ip().is_loopback());
-        require(is_local || self.tls.is_on() || self.console.unprotected, "console.listen", || {
-            "without TLS anyone who can connect has full access: use 127.0.0.1, or set console.unprotected".to_owned()
-        })
+        self.check_exposure()
+    }
+
+    fn check_exposure(&self) -> Result<(), ConfigError> {
+        if self.tls.is_on() || self.node.unprotected {
+            return Ok(());
+        }
+        for (key, address) in [
+            ("node.client_listen", Some(self.node.client_listen)),
+            ("node.raft_listen", Some(self.node.raft_listen)),
+            ("console.listen", self.console.address()),
+            ("telemetry.metrics_listen", self.telemetry.metrics_address()),
+        ] {
+            require(address.is_none_or(|address| address.ip().to_canonical().is_loopback()), key, || {
+                "without TLS, a node authenticates nobody and listens only on loopback: use 127.0.0.1, set the keys in \
+                 [tls], or set node.unprotected = true"
+                    .to_owned()
+            })?;
+        }
+        Ok(())
     }
 }

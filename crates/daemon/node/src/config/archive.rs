@@ -7,7 +7,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::backup::BackupConfig;
-use super::targets::{SCRUB_MIB_PER_SECOND, SCRUB_SECONDS, Targets, parse_options, scrub_options};
+use super::targets::{KEY_ADVICE, SCRUB_MIB_PER_SECOND, SCRUB_SECONDS, Targets, parse_options, scrub_options};
 use super::{ConfigError, require};
 use counterfoil_replication::ScrubOptions;
 use counterfoil_store::StoreError;
@@ -31,8 +31,10 @@ pub struct ArchiveConfig {
     pub scrub_seconds: u64,
     /// The rate limit of those passes, in MiB per second; 0 means unlimited.
     pub scrub_mib_per_second: u64,
-    /// The file with the encryption key. Empty disables encryption.
+    /// The file with the encryption keys. An object store requires it, unless `unencrypted` is set.
     pub key_file: PathBuf,
+    /// Whether an object store may hold the objects without encryption.
+    pub unencrypted: bool,
     /// The minimum size of the journal that stays on the node, in MiB.
     pub keep_mib: u64,
     /// The minimum time for which events stay on the node, in hours.
@@ -55,6 +57,7 @@ impl Default for ArchiveConfig {
             scrub_seconds: SCRUB_SECONDS,
             scrub_mib_per_second: SCRUB_MIB_PER_SECOND,
             key_file: PathBuf::new(),
+            unencrypted: false,
             keep_mib: 4_096,
             keep_hours: 0,
             volume_mib: 1_024,
@@ -124,14 +127,15 @@ impl ArchiveConfig {
 
     /// Validates the non-numeric values.
     pub(super) fn check(&self, backup: &BackupConfig) -> Result<(), ConfigError> {
-        // Encryption cannot be enabled after the first volume is uploaded, so report a missing `archive.key_file`
-        // before the node starts.
-        let is_shared = self.targets().overlap(&backup.targets());
-        let needs_key = is_shared && backup.key_file().is_some();
+        self.targets().check(["archive.options", "archive.second_target", "archive.second_options"])?;
+        let is_with_encrypted = backup.key_file().is_some() && self.targets().overlap(&backup.targets());
+        let needs_key = (self.targets().has_object_store() || is_with_encrypted) && !self.unencrypted;
         require(!needs_key || self.key_file().is_some(), "archive.key_file", || {
-            "must be set, because the backups in the same target are encrypted".to_owned()
-        })?;
-        self.targets().check(["archive.options", "archive.second_target", "archive.second_options"])
+            format!(
+                "must be set, because an archive in an object store, or with encrypted backups, is encrypted: \
+                 {KEY_ADVICE} archive.unencrypted = true"
+            )
+        })
     }
 }
 
@@ -141,15 +145,15 @@ mod tests {
 
     #[test]
     fn the_target_of_encrypted_backups_requires_an_archive_key() {
-        let backup = BackupConfig { target: "s3://books/".into(), key_file: "key".into(), ..BackupConfig::default() };
+        let backup = BackupConfig { target: "/books/".into(), key_file: "key".into(), ..BackupConfig::default() };
         let archive = |target: &str, key: &str| ArchiveConfig {
             target: target.into(),
             key_file: key.into(),
             ..ArchiveConfig::default()
         };
-        let error = archive("s3://books", "").check(&backup).expect_err("the key is missing");
+        let error = archive("/books", "").check(&backup).expect_err("the key is missing");
         assert!(error.to_string().contains("archive.key_file"), "{error}");
-        archive("s3://books", "key").check(&backup).expect("both are encrypted");
-        archive("s3://history", "").check(&backup).expect("the targets differ");
+        archive("/books", "key").check(&backup).expect("both are encrypted");
+        archive("/history", "").check(&backup).expect("the targets differ");
     }
 }

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-use super::ConfigError;
-use super::targets::{SCRUB_MIB_PER_SECOND, SCRUB_SECONDS, Targets, parse_options, scrub_options};
+use super::targets::{KEY_ADVICE, SCRUB_MIB_PER_SECOND, SCRUB_SECONDS, Targets, parse_options, scrub_options};
+use super::{ConfigError, require};
 use counterfoil_replication::ScrubOptions;
 use counterfoil_replication::backup::{CronExpr, Schedule};
 use counterfoil_store::backup::objects::Options;
@@ -28,8 +28,10 @@ pub struct BackupConfig {
     pub scrub_seconds: u64,
     /// The rate limit of those passes, in MiB per second; 0 means unlimited.
     pub scrub_mib_per_second: u64,
-    /// The file with the encryption key. Empty disables encryption.
+    /// The file with the encryption keys. An object store requires it, unless `unencrypted` is set.
     pub key_file: PathBuf,
+    /// Whether an object store may hold the objects without encryption.
+    pub unencrypted: bool,
     /// The schedule of full backups, as a cron expression in UTC. Empty disables them.
     pub full: String,
     /// The schedule of differential backups.
@@ -66,6 +68,7 @@ impl Default for BackupConfig {
             scrub_seconds: SCRUB_SECONDS,
             scrub_mib_per_second: SCRUB_MIB_PER_SECOND,
             key_file: PathBuf::new(),
+            unencrypted: false,
             full: "0 3 * * sun".to_owned(),
             differential: "0 3 * * mon-sat".to_owned(),
             incremental: "*/10 * * * *".to_owned(),
@@ -146,6 +149,12 @@ impl BackupConfig {
     /// Validates the non-numeric values.
     pub(super) fn check(&self) -> Result<(), ConfigError> {
         self.schedule()?;
-        self.targets().check(["backup.options", "backup.second_target", "backup.second_options"])
+        self.targets().check(["backup.options", "backup.second_target", "backup.second_options"])?;
+        let needs_key = self.targets().has_object_store() && !self.unencrypted;
+        require(!needs_key || self.key_file().is_some(), "backup.key_file", || {
+            format!(
+                "must be set, because backups in an object store are encrypted: {KEY_ADVICE} backup.unencrypted = true"
+            )
+        })
     }
 }

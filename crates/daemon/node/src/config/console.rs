@@ -22,8 +22,6 @@ const WEBSOCKETS_DEFAULT: usize = 1_024;
 pub struct ConsoleConfig {
     /// The listen address, such as `127.0.0.1:7700`. Empty disables both the console and the HTTP API.
     pub listen: String,
-    /// Whether a non-loopback address is allowed without TLS.
-    pub unprotected: bool,
     /// The host names that a node without TLS accepts in HTTP requests, in addition to the members' host names.
     pub hosts: Vec<String>,
     /// The origins whose web pages may call the HTTP API, such as `https://app.example.com`.
@@ -38,7 +36,6 @@ impl Default for ConsoleConfig {
     fn default() -> Self {
         Self {
             listen: String::new(),
-            unprotected: false,
             hosts: Vec::new(),
             cors_origins: Vec::new(),
             demo_accounts: Vec::new(),
@@ -93,7 +90,7 @@ mod tests {
     #[test]
     fn demo_accounts_require_a_loopback_address() {
         let load = |address: &str| {
-            let keys = [&format!("console.listen={address}"), "console.unprotected=true", "console.demo_accounts=[1]"];
+            let keys = [&format!("console.listen={address}"), "node.unprotected=true", "console.demo_accounts=[1]"];
             Config::layered(None, [], &keys.map(str::to_owned))
         };
         assert_eq!(load("127.0.0.1:7700").expect("a loopback address").console.demo_accounts, [1]);

@@ -34,12 +34,6 @@ pub struct ServerConfig {
     pub principal_commands_per_second: u64,
     /// Rate limit per principal for other requests, per second. 0 means unlimited.
     pub principal_reads_per_second: u64,
-    /// Whether every `Authorization` header that is not a token of this cluster is refused, instead of ignored.
-    pub strict_authorization: bool,
-    /// Whether a principal without a role over everything may use only its own command ids.
-    pub strict_command_ids: bool,
-    /// Whether a new currency requires decimal places, unless ISO 4217 gives it none.
-    pub strict_currencies: bool,
     /// The principal as which a caller without a credential reads market data. Empty denies such callers.
     pub anonymous_principal: String,
 }
@@ -59,9 +53,6 @@ impl Default for ServerConfig {
             principal_streams: 0,
             principal_commands_per_second: 0,
             principal_reads_per_second: 0,
-            strict_authorization: false,
-            strict_command_ids: false,
-            strict_currencies: false,
             anonymous_principal: String::new(),
         }
     }

@@ -9,11 +9,15 @@ use counterfoil_machine as machine;
 use counterfoil_replication::ScrubOptions;
 use counterfoil_store::backup::BackupError;
 use counterfoil_store::backup::mirror::{Mirror, Opener};
-use counterfoil_store::backup::objects::{Options, Timeouts, check_target, open_vault_with};
+use counterfoil_store::backup::objects::{Options, Timeouts, check_target, is_object_store, open_vault_with};
 use counterfoil_store::backup::vault::Vault;
 
 pub(super) const SCRUB_SECONDS: u64 = 24 * 60 * 60;
 pub(super) const SCRUB_MIB_PER_SECOND: u64 = 2;
+
+/// The remedies for a missing key file, up to the key that declines encryption.
+pub(super) const KEY_ADVICE: &str = "create the file with `counterfoil backup key`, and add the line `unencrypted` to it if \
+                                     the target already has objects; or decline encryption with";
 
 /// A target and its `NAME=VALUE` options.
 type Target<'a> = (&'a str, &'a [String]);
@@ -53,6 +57,11 @@ impl<'a> Targets<'a> {
         self.configured().try_for_each(|(target, options)| {
             check_target(target, &parse_options(options), self.key_file, machine::environment())
         })
+    }
+
+    /// Returns whether either target is an object store.
+    pub(super) fn has_object_store(&self) -> bool {
+        self.configured().any(|(target, _)| is_object_store(target))
     }
 
     /// Returns whether the two sections name a common target.

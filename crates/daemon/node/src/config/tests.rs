@@ -99,9 +99,8 @@ fn errors_name_the_invalid_key() {
         (
             "",
             &[],
-            &["console.listen=0.0.0.0:7700"],
-            "`console.listen`: without TLS anyone who can connect has full access: use 127.0.0.1, or set \
-             console.unprotected",
+            &["cluster.hold_level=4"],
+            "`cluster.hold_level`: 4 is below 5, the lowest feature level that this version serves",
         ),
         ("", &[], &["node.id"], "`node.id`: expected --set section.key=value"),
     ];
@@ -110,9 +109,56 @@ fn errors_name_the_invalid_key() {
     }
 }
 
+const TLS: &str = "[tls]\ncertificate_file = 'a'\nkey_file = 'b'\nnode_ca_file = 'c'\nclient_ca_file = 'd'\n";
+
 #[test]
-fn unprotected_allows_a_non_loopback_console() {
-    assert!(load("", &[], &["console.listen=10.0.0.1:7700", "console.unprotected=true"]).is_ok());
+fn an_address_beyond_loopback_requires_tls_or_the_one_setting() {
+    for key in ["node.client_listen", "node.raft_listen", "console.listen", "telemetry.metrics_listen"] {
+        for host in ["0.0.0.0", "[::]", "10.0.0.1"] {
+            let flag = format!("{key}={host}:9000");
+            let error = load("", &[], &[&flag]).unwrap_err();
+            assert!(
+                error.starts_with(&format!("`{key}`: without TLS")) && error.contains("node.unprotected"),
+                "{error}"
+            );
+            load(TLS, &[], &[&flag]).unwrap();
+            load("", &[], &[&flag, "node.unprotected=true"]).unwrap();
+        }
+        for host in ["127.0.0.2", "[::1]", "[::ffff:127.0.0.1]"] {
+            load("", &[], &[&format!("{key}={host}:9000")]).unwrap();
+        }
+    }
+}
+
+#[test]
+fn the_keys_of_the_previous_release_are_accepted() {
+    let text = "[console]\nunprotected = false\n[server]\nstrict_authorization = false\nstrict_currencies = true\n";
+    assert_eq!(load(text, &[("COUNTERFOIL_SERVER_STRICT_COMMAND_IDS", "true")], &[]).unwrap(), Config::default());
+    assert!(load(text, &[], &["console.unprotected=true"]).unwrap().node.unprotected);
+    assert!(load(text, &[], &["node.unprotected=true"]).unwrap().node.unprotected);
+}
+
+#[test]
+fn a_founder_with_tls_requires_an_administrator() {
+    let check = |text, flags| load(text, &[], flags).unwrap().check_administrator();
+    assert!(check(TLS, &[]).unwrap_err().to_string().starts_with("`cluster.administrator`: a new cluster with TLS"));
+    check(TLS, &["cluster.administrator=ann"]).unwrap();
+    check(TLS, &["cluster.join=true"]).unwrap();
+    check("", &[]).unwrap();
+}
+
+#[test]
+fn an_object_store_requires_a_key_unless_encryption_is_declined() {
+    for section in ["backup", "archive"] {
+        for targets in ["target = 's3://books'", "target = '/books'\nsecond_target = 's3://books'"] {
+            let text = format!("[{section}]\n{targets}\n");
+            let error = load(&text, &[], &[]).unwrap_err();
+            assert!(error.starts_with(&format!("`{section}.key_file`: must be set")), "{error}");
+            load(&text, &[], &[&format!("{section}.key_file=key")]).unwrap();
+            load(&text, &[], &[&format!("{section}.unencrypted=true")]).unwrap();
+        }
+        load(&format!("[{section}]\ntarget = '/books'\n"), &[], &[]).unwrap();
+    }
 }
 
 /// A mistyped number must be reported, rather than cause a panic or be truncated at startup.

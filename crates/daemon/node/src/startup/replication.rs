@@ -83,11 +83,18 @@ pub fn spawn_replication<L: Listener>(
     parts.task("CheckQuorum task", async move { quorum_replica.check_quorum().await });
     let clock_replica = replica.clone();
     parts.infallible_task("clock monitor", async move { clock_replica.monitor_clocks().await });
+    let raising = replica.clone();
+    parts.infallible_task("feature level task", async move { raising.raise_levels().await });
     let comparing = replica.clone();
     parts.task("digest comparison task", async move { comparing.exchange_digests().await });
     let ledger = ledger.clone();
+    let has_administrator = config.check_administrator();
+    let may_form = async move {
+        has_administrator?;
+        ledger.check_bootstrap().await
+    };
     parts.startup_task("cluster bootstrap", async move {
-        replica.bootstrap(&members, ledger.check_bootstrap()).await?;
+        replica.bootstrap(&members, may_form).await?;
         replica.settle(&first).await;
         if is_by_certificate && !replica.principals().access_policy().enforced {
             tracing::warn!(

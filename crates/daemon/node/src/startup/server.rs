@@ -41,9 +41,6 @@ pub fn server_config(config: &Config, open_files: usize) -> ServerConfig {
         },
         slow_reader_timeout: Duration::from_millis(server.slow_reader_ms),
         call_timeout: Duration::from_millis(server.request_timeout_ms),
-        strict_authorization: server.strict_authorization,
-        strict_command_ids: server.strict_command_ids,
-        strict_currencies: server.strict_currencies,
         anonymous_principal: counterfoil_core::types::PrincipalName::new(&server.anonymous_principal),
         forward: server::limits::ForwardConfig {
             connect_timeout: config.raft.replication().connect_timeout,

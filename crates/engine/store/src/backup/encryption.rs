@@ -7,10 +7,13 @@
 //! The magic number, the key id and the object name are authenticated as associated data, so one object cannot be
 //! substituted for another. Names, sizes and times are not hidden.
 //!
-//! A key file has one key per line. The first encrypts new objects, and each decrypts the objects that have its id.
+//! A key file has one key per line. The first encrypts new objects, and each decrypts the objects that have its id. A
+//! later line `unencrypted` also accepts the objects from before the first key. Without it they are refused, because
+//! anyone who can write to the target could have forged them.
 
+use std::collections::BTreeSet;
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use bytes::Bytes;
 use chacha20poly1305::aead::{Aead, Generate, KeyInit, Payload};
@@ -19,6 +22,7 @@ use chacha20poly1305::{Key, XChaCha20Poly1305, XNonce};
 use super::BackupError;
 use super::vault::{Listed, Vault};
 use crate::Disk;
+use counterfoil_machine::lock;
 
 const MAGIC: &[u8; 8] = b"CFSEAL01";
 const KEY_BYTES: usize = 32;
@@ -26,6 +30,9 @@ const KEY_ID_BYTES: usize = 8;
 const NONCE_BYTES: usize = 24;
 const TAG_BYTES: usize = 16;
 const HEAD_BYTES: usize = MAGIC.len() + KEY_ID_BYTES + NONCE_BYTES;
+
+/// The line of a key file that accepts unencrypted objects.
+const UNENCRYPTED: &str = "unencrypted";
 
 /// The key derivation context for key ids.
 const KEY_ID_CONTEXT: &str = "counterfoil 2026 backup key id";
@@ -79,19 +86,6 @@ impl EncryptionKey {
         Ok(Self::new(bytes))
     }
 
-    /// Reads a key file. Returns the current key and the other keys.
-    ///
-    /// # Errors
-    /// Returns [`BackupError::Key`] if the file is missing or invalid, or an I/O error.
-    pub fn read(disk: &Disk, path: &Path) -> Result<(Self, Vec<Self>), BackupError> {
-        let missing = || BackupError::Key { reason: format!("there is no key file {}", path.display()) };
-        let bytes = disk.read_file(path)?.ok_or_else(missing)?;
-        let text = String::from_utf8_lossy(&bytes);
-        let mut lines = text.trim_start_matches('\u{feff}').split_whitespace();
-        let current = Self::from_text(lines.next().unwrap_or_default())?;
-        Ok((current, lines.map(Self::from_text).collect::<Result<_, _>>()?))
-    }
-
     /// Returns an id that identifies the key without revealing it.
     #[must_use]
     pub fn id(&self) -> String {
@@ -111,40 +105,68 @@ fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
+/// The contents of a key file.
+#[derive(Debug)]
+pub(super) struct KeyFile {
+    current: EncryptionKey,
+    others: Vec<EncryptionKey>,
+    accepts_unencrypted: bool,
+}
+
+impl KeyFile {
+    /// Reads a key file. Returns [`BackupError::Key`] if it is missing or invalid, or an I/O error.
+    pub fn read(disk: &Disk, path: &Path) -> Result<Self, BackupError> {
+        let missing = || BackupError::Key { reason: format!("there is no key file {}", path.display()) };
+        let bytes = disk.read_file(path)?.ok_or_else(missing)?;
+        let text = String::from_utf8_lossy(&bytes);
+        let mut lines = text.trim_start_matches('\u{feff}').split_whitespace();
+        let current = EncryptionKey::from_text(lines.next().unwrap_or_default())?;
+        let accepts_unencrypted = lines.clone().any(|line| line == UNENCRYPTED);
+        let others = lines.filter(|line| *line != UNENCRYPTED).map(EncryptionKey::from_text);
+        Ok(Self { current, others: others.collect::<Result<_, _>>()?, accepts_unencrypted })
+    }
+}
+
 /// A vault that encrypts its objects.
 #[derive(Debug)]
 pub struct EncryptedVault {
     below: Arc<dyn Vault>,
-    key: EncryptionKey,
-    other_keys: Vec<EncryptionKey>,
+    keys: KeyFile,
+    /// The objects that were unencrypted at their last read. Their listed lengths include no header.
+    unencrypted: Mutex<BTreeSet<String>>,
 }
 
 impl EncryptedVault {
     /// Wraps `below`, encrypting everything written to it.
     #[must_use]
     pub fn new(below: Arc<dyn Vault>, key: EncryptionKey) -> Self {
-        Self { below, key, other_keys: Vec::new() }
+        Self::with_keys(below, KeyFile { current: key, others: Vec::new(), accepts_unencrypted: false })
     }
 
-    /// Also decrypts the objects that were encrypted with these keys.
-    #[must_use]
-    pub fn also_reading(self, other_keys: Vec<EncryptionKey>) -> Self {
-        Self { other_keys, ..self }
+    pub(super) fn with_keys(below: Arc<dyn Vault>, keys: KeyFile) -> Self {
+        Self { below, keys, unencrypted: Mutex::default() }
     }
 
     fn keys(&self) -> impl Iterator<Item = &EncryptionKey> {
-        std::iter::once(&self.key).chain(&self.other_keys)
+        std::iter::once(&self.keys.current).chain(&self.keys.others)
     }
 
-    fn open(&self, name: &str, bytes: &[u8]) -> Result<Bytes, BackupError> {
+    fn open(&self, name: &str, bytes: Bytes) -> Result<Bytes, BackupError> {
         let corruption_error = |reason: &str| BackupError::Corrupt { part: name.to_owned(), reason: reason.to_owned() };
+        if !is_encrypted(&bytes) && !MAGIC.starts_with(&bytes) {
+            if !self.keys.accepts_unencrypted {
+                return Err(corruption_error(
+                    "the object is not encrypted, but a key was given; if the object is older than the key, add the \
+                     line `unencrypted` to the key file",
+                ));
+            }
+            lock(&self.unencrypted).insert(name.to_owned());
+            return Ok(bytes);
+        }
+        lock(&self.unencrypted).remove(name);
         let (head, content) =
             bytes.split_at_checked(HEAD_BYTES).ok_or_else(|| corruption_error("the object is truncated"))?;
-        let (magic, head) = head.split_at(MAGIC.len());
-        let (id, nonce) = head.split_at(KEY_ID_BYTES);
-        if magic != MAGIC {
-            return Err(corruption_error("the object is not encrypted, but a key was given"));
-        }
+        let (id, nonce) = head[MAGIC.len()..].split_at(KEY_ID_BYTES);
         let nonce = XNonce::try_from(nonce).map_err(|_| corruption_error("the object is truncated"))?;
         let decrypt = |key: &EncryptionKey| {
             key.cipher().decrypt(&nonce, Payload { msg: content, aad: &key.associated_data(name) })
@@ -166,14 +188,16 @@ impl EncryptedVault {
     }
 
     fn encrypt(&self, name: &str, bytes: &[u8]) -> Result<Bytes, BackupError> {
+        lock(&self.unencrypted).remove(name);
+        let key = &self.keys.current;
         let nonce = XNonce::generate();
-        let payload = Payload { msg: bytes, aad: &self.key.associated_data(name) };
-        let content = self.key.cipher().encrypt(&nonce, payload).map_err(|_| BackupError::Target {
+        let payload = Payload { msg: bytes, aad: &key.associated_data(name) };
+        let content = key.cipher().encrypt(&nonce, payload).map_err(|_| BackupError::Target {
             what: "encrypt",
             name: name.to_owned(),
             reason: format!("{} bytes exceed the cipher's limit", bytes.len()),
         })?;
-        Ok([&MAGIC[..], &self.key.id, &nonce, &content].concat().into())
+        Ok([&MAGIC[..], &key.id, &nonce, &content].concat().into())
     }
 }
 
@@ -189,16 +213,17 @@ impl Vault for EncryptedVault {
 
     fn get_many(&self, names: &[String]) -> Result<Vec<Option<Bytes>>, BackupError> {
         let found = names.iter().zip(self.below.get_many(names)?);
-        found.map(|(name, bytes)| bytes.map(|bytes| self.open(name, &bytes)).transpose()).collect()
+        found.map(|(name, bytes)| bytes.map(|bytes| self.open(name, bytes)).transpose()).collect()
     }
 
     fn get(&self, name: &str) -> Result<Option<Bytes>, BackupError> {
-        self.below.get(name)?.map(|bytes| self.open(name, &bytes)).transpose()
+        self.below.get(name)?.map(|bytes| self.open(name, bytes)).transpose()
     }
 
     fn list(&self, directory: &str) -> Result<Vec<Listed>, BackupError> {
         let mut listed = self.below.list(directory)?;
-        for object in &mut listed {
+        let unencrypted = lock(&self.unencrypted);
+        for object in listed.iter_mut().filter(|object| !unencrypted.contains(&object.name)) {
             object.bytes = object.bytes.saturating_sub((HEAD_BYTES + TAG_BYTES) as u64);
         }
         Ok(listed)

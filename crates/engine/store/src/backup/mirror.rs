@@ -211,11 +211,11 @@ mod tests {
             let target = dir.path().join(name).display().to_string();
             Box::new(move || super::super::objects::open_vault(&target, &BTreeMap::new(), None, []))
         };
-        std::fs::write(dir.path().join("share"), "").expect("written");
+        std::fs::create_dir(dir.path().join("first")).expect("created");
         let mirror = Mirror::open(opener("first"), Some(opener("share/second"))).expect("opens");
         mirror.put("a/b", "1".into()).expect("written");
         assert!(matches!(mirror.copies()[1].list("a"), Err(BackupError::Target { .. })));
-        std::fs::remove_file(dir.path().join("share")).expect("removed");
+        std::fs::create_dir_all(dir.path().join("share/second")).expect("created");
         assert_eq!(mirror.copies()[1].list("a").expect("listed"), []);
     }
 

@@ -19,12 +19,12 @@ use tokio::runtime::{Builder, Runtime};
 use tokio::time::timeout;
 use url::Url;
 
-use super::encryption::{EncryptedVault, EncryptionKey};
+use super::encryption::{EncryptedVault, KeyFile};
 use super::s3_checksum::Uploader;
 use super::vault::{Listed, Vault};
 use super::{BackupError, s3};
-use crate::Disk;
 use crate::file::Access;
+use crate::{Disk, StoreError};
 
 pub use super::s3::is_option;
 
@@ -82,11 +82,12 @@ impl std::fmt::Debug for Objects {
 }
 
 impl Objects {
-    /// Opens a target: either a directory, which is created if needed, or a URL such as `s3://bucket/prefix`.
+    /// Opens a target: either an existing directory, or a URL such as `s3://bucket/prefix`.
     /// `environment` supplies options that are not set in `options`. No request is sent yet.
     ///
     /// # Errors
-    /// Returns [`BackupError::Target`] if the target is invalid or an option is not supported.
+    /// Returns [`BackupError::Target`] if the target is invalid or an option is not supported, and
+    /// [`BackupError::Store`] if its directory is unavailable.
     pub fn open(
         target: &str,
         options: &Options,
@@ -112,7 +113,7 @@ impl Objects {
             }
             None => {
                 let directory = FilePath::new(target.strip_prefix("file://").unwrap_or(target));
-                Disk::real().create_dir(directory)?;
+                require_directory(directory)?;
                 files = Some(directory.to_owned());
                 let store = LocalFileSystem::new_with_prefix(directory).map_err(|error| wrong(&error))?;
                 (Box::new(store.with_fsync(true).with_automatic_cleanup(true)), Path::default())
@@ -187,7 +188,13 @@ impl Objects {
         self.convert(what, name, self.runtime(what, name)?.block_on(response))
     }
 
+    /// Checks that a directory target still exists. A write would create it, and a read would find the target empty.
+    fn check_directory(&self, what: &'static str, name: &str) -> Result<(), BackupError> {
+        self.directory.as_deref().map_or(Ok(()), require_directory).map_err(|error| failed(what, name, &error))
+    }
+
     fn runtime(&self, what: &'static str, name: &str) -> Result<&Runtime, BackupError> {
+        self.check_directory(what, name)?;
         self.runtime.as_ref().ok_or_else(|| failed(what, name, &"the target is closed"))
     }
 
@@ -208,6 +215,21 @@ impl Drop for Objects {
             runtime.shutdown_background();
         }
     }
+}
+
+/// Checks that a target's directory exists. It is never created: if its share is not mounted, the objects would go to the
+/// node's own disk, and be lost with the node.
+fn require_directory(directory: &FilePath) -> Result<(), StoreError> {
+    if Disk::real().exists(directory)? {
+        return Ok(());
+    }
+    Err(StoreError::Missing { path: directory.to_owned(), reason: "mount the target's share, or create the directory" })
+}
+
+/// Returns whether a target is an object store, as opposed to a directory.
+#[must_use]
+pub fn is_object_store(target: &str) -> bool {
+    matches!(store_url(target, &Options::new()), Ok(Some(_)))
 }
 
 /// Returns the object store's URL, or `None` if the target is a directory.
@@ -254,10 +276,8 @@ pub fn check_target(
 ) -> Result<(), BackupError> {
     if open_object_store(target, options, environment)?.is_none() {
         let directory = FilePath::new(target.strip_prefix("file://").unwrap_or(target));
-        // A missing directory is fine, because it will be created.
-        if Disk::real().exists(directory)? {
-            Disk::real().list(directory)?;
-        }
+        require_directory(directory)?;
+        Disk::real().list(directory)?;
     }
     key_file.map_or(Ok(()), |path| read_keys(path).map(drop))
 }
@@ -299,6 +319,7 @@ impl Vault for Objects {
     }
 
     fn list(&self, directory: &str) -> Result<Vec<Listed>, BackupError> {
+        self.check_directory("list", directory)?;
         let mut listed = Vec::new();
         match &self.directory {
             Some(root) => super::directory::list(root, directory, &mut listed)
@@ -361,13 +382,13 @@ pub fn open_vault_with(
     let objects: Arc<dyn Vault> = Arc::new(Objects::open_with(target, options, environment, timeouts)?);
     Ok(match keys {
         None => objects,
-        Some((key, other_keys)) => Arc::new(EncryptedVault::new(objects, key).also_reading(other_keys)),
+        Some(keys) => Arc::new(EncryptedVault::with_keys(objects, keys)),
     })
 }
 
 /// Reads a key file. An I/O error becomes a key error, which a caller does not mistake for an outage of the target.
-fn read_keys(path: &FilePath) -> Result<(EncryptionKey, Vec<EncryptionKey>), BackupError> {
-    EncryptionKey::read(&Disk::real(), path).map_err(|error| match error {
+fn read_keys(path: &FilePath) -> Result<KeyFile, BackupError> {
+    KeyFile::read(&Disk::real(), path).map_err(|error| match error {
         BackupError::Store(cause) => BackupError::Key { reason: cause.to_string() },
         error => error,
     })
@@ -395,8 +416,7 @@ mod tests {
     #[test]
     fn a_directory_stores_objects() {
         let dir = tempfile::tempdir().expect("temp dir");
-        let target = dir.path().join("a/b");
-        let open = || Objects::open(&target.display().to_string(), &Options::new(), []).expect("opens");
+        let open = || Objects::open(&dir.path().display().to_string(), &Options::new(), []).expect("opens");
         let vault = open();
         assert_eq!(vault.list("parts").expect("listed"), []);
         assert_eq!(vault.get("parts/x/one").expect("read"), None);
@@ -413,6 +433,24 @@ mod tests {
         vault.remove("parts/x/one").expect("removed");
         vault.remove("parts/x/one").expect("removal is idempotent");
         assert_eq!(vault.list("parts").expect("listed").len(), 1);
+    }
+
+    #[test]
+    fn a_missing_directory_is_an_outage_and_is_never_created() {
+        let dir = tempfile::tempdir().expect("temp dir");
+        let path = dir.path().join("books");
+        let target = path.display().to_string();
+        let refusal = check_target(&target, &Options::new(), None, []).expect_err("no directory").to_string();
+        assert!(refusal.contains("mount the target's share"), "{refusal}");
+        assert!(matches!(Objects::open(&target, &Options::new(), []), Err(BackupError::Store(_))));
+
+        std::fs::create_dir(&path).expect("nothing has created it");
+        let vault = Objects::open(&target, &Options::new(), []).expect("opens");
+        std::fs::remove_dir(&path).expect("removed");
+        for result in [vault.put("a/b", "1".into()), vault.get("a/b").map(drop), vault.list("a").map(drop)] {
+            assert!(matches!(result, Err(BackupError::Target { .. })), "{result:?}");
+        }
+        assert!(!path.exists());
     }
 
     #[test]
@@ -474,6 +512,16 @@ mod tests {
         assert_eq!(open(&new).get("a/new").expect("read"), Some("2".into()));
         assert!(matches!(open(&new).get("a/old"), Err(BackupError::Key { .. })));
         assert!(rotated.list("a").expect("listed").iter().all(|object| object.bytes == 1));
+
+        std::fs::write(dir.path().join("a/plain"), "3").expect("written");
+        let refusal = open(&new).get("a/plain").expect_err("anyone could have written it").to_string();
+        assert!(refusal.contains("add the line `unencrypted`"), "{refusal}");
+        let tolerant = open(&format!("{new}unencrypted\n"));
+        assert_eq!(tolerant.get("a/plain").expect("read"), Some("3".into()));
+        assert!(tolerant.list("a").expect("listed").iter().all(|object| object.bytes == 1));
+        tolerant.put("a/plain", "4".into()).expect("written");
+        assert_eq!(open(&new).get("a/plain").expect("it is encrypted now"), Some("4".into()));
+        assert!(tolerant.list("a").expect("listed").iter().all(|object| object.bytes == 1));
     }
 
     #[tokio::test]
