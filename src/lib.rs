@@ -13,24 +13,8 @@ pub use counterfoil_http as http;
 pub use counterfoil_machine as machine;
 pub use counterfoil_net as net;
 pub use counterfoil_node::{self as node, config, telemetry};
+pub use counterfoil_proto as proto;
 pub use counterfoil_replay as replay;
 pub use counterfoil_replication as replication;
 pub use counterfoil_server as server;
 pub use counterfoil_store as store;
-
-/// The wire format.
-pub mod proto {
-    pub use counterfoil_proto::*;
-
-    /// The conversions of the wire format, with those of the ledger's state, which the server has.
-    pub mod convert {
-        pub use counterfoil_proto::convert::*;
-        pub use counterfoil_server::convert::{production_state, state};
-
-        /// The conversions of access control.
-        pub mod access {
-
-            pub use counterfoil_server::convert::access::to_prefixes;
-        }
-    }
-}

@@ -1,125 +1,51 @@
-//! API levels. A caller declares the level that it was written for, and its requests keep that level's meanings.
+//! The API level that a caller declares: the lowest feature level that it requires of the cluster.
 //!
-//! A feature level belongs to the cluster, and fixes the outcome of each command. An API level belongs to the caller,
-//! and fixes only defaults and the form of responses. [`Change`] lists every difference between API levels. The server,
-//! the gateways and `ctl` translate an older meaning into explicit fields, so the ledger never sees an API level.
+//! The level does not change what a request means. The clients always declare one, because a node of version 0.4.0 gives
+//! a request without it older meanings.
 
 use std::fmt;
 use std::str::FromStr;
 
-use counterfoil_vocabulary::rules::LEVEL_NEWEST;
+use counterfoil_vocabulary::rules::{LEVEL_FLOOR, LEVEL_NEWEST};
 
 /// The request metadata key that declares the API level.
 pub const METADATA: &str = "counterfoil-api-level";
 
-/// The response metadata key of a warning about a harmful old default.
-pub const WARNING_METADATA: &str = "counterfoil-warning";
-
 /// The environment variable from which the clients read their level.
 pub const VARIABLE: &str = "COUNTERFOIL_API_LEVEL";
 
-/// The version of the API's meanings. The default is that of a caller that declares no level.
+/// The lowest feature level that a caller requires. The default is the lowest level that any cluster serves.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ApiLevel(u32);
 
-/// A meaning that the oldest API level does not have.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Change {
-    /// Daily and weekly candles cover the trading dates of a market's calendar. Previously they covered UTC days.
-    CandlesByTradingDate,
-    /// A freeze of one side has its own account state. Previously every freeze was `FROZEN`.
-    OneSidedFreezes,
-    /// JSON refuses a quoted id that is the code or symbol of another asset or market. Previously digits were an id.
-    AmbiguousIdsRefused,
-    /// `ctl position list` shows balances by asset. Previously it showed the trades in each market.
-    PositionsByAsset,
-    /// `ctl report` includes the value of stock.
-    StockValueInReports,
-    /// `ctl market bands` keeps a band that it is not given. Previously it removed the band.
-    OmittedBandKept,
-    /// On a terminal, `ctl asset create` requires the scale of a currency.
-    CurrencyScaleRequired,
-    /// An import stops at an extra column, or at a total in another currency. Previously it continued with a note.
-    ImportsStopAtExtras,
-    /// An import starts a bill of materials on its `valid-from` date, and counts weeks by the plant's calendar.
-    /// Previously it ignored that date, and a week had five working days.
-    ImportsFollowCalendar,
-    /// HTTP refuses an `Idempotency-Key` header that it cannot apply. Previously a key in the body made it ignore the header.
-    IdempotencyKeyChecked,
-    /// A zero amount is refused in a post or a refund, and an omitted setting keeps its value. Previously that zero meant
-    /// the full amount, and the setting was reset.
-    FieldPresence,
-    /// An income statement omits only marked closing entries. Previously it also omitted each entry that emptied revenue
-    /// and expense accounts into equity.
-    ClosingEntriesMarked,
-    /// Stock commands are rejected where the ledger would have to guess a lot, a receipt, or what happened to a work order's
-    /// materials. A return reopens the demand of its delivery. An import requires every account's type.
-    DocumentsNamed,
-    /// Reordering counts only the orders that arrive within the lead time.
-    ReorderCountsOrdersInTime,
-    /// A new market's tick, lot and order limits have defaults. Previously a zero was refused.
-    MarketDefaults,
-}
-
-impl Change {
-    /// Returns the level that introduced the change.
-    const fn since(self) -> u32 {
-        match self {
-            Self::CandlesByTradingDate
-            | Self::OneSidedFreezes
-            | Self::AmbiguousIdsRefused
-            | Self::PositionsByAsset
-            | Self::StockValueInReports
-            | Self::OmittedBandKept
-            | Self::CurrencyScaleRequired
-            | Self::ImportsStopAtExtras
-            | Self::ImportsFollowCalendar => 4,
-            Self::IdempotencyKeyChecked
-            | Self::FieldPresence
-            | Self::ClosingEntriesMarked
-            | Self::DocumentsNamed
-            | Self::ReorderCountsOrdersInTime
-            | Self::MarketDefaults => 5,
-        }
-    }
-}
-
 impl ApiLevel {
-    /// The meanings of version 0.2.0, which also serve programs for the releases before it.
-    pub const OLDEST: Self = Self(3);
-    /// The meanings of version 0.3.0. They apply permanently to a caller that declares no level.
-    pub const UNDECLARED: Self = Self(4);
-    /// The newest level that this version knows. A program should declare a number instead, because this one rises.
+    /// The lowest level that this version accepts.
+    pub const OLDEST: Self = Self(LEVEL_FLOOR);
+    /// The newest level that this version knows.
     pub const NEWEST: Self = Self(LEVEL_NEWEST);
 
     /// Returns the level with this number.
     ///
     /// # Errors
-    /// Returns an error if this version does not know the level.
+    /// Returns an error if this version does not know the level, or no longer serves it.
     pub const fn new(number: u32) -> Result<Self, InvalidApiLevel> {
         match number {
-            _ if number < Self::OLDEST.0 => Err(InvalidApiLevel::Malformed),
+            _ if number < Self::OLDEST.0 => Err(InvalidApiLevel::TooOld(number)),
             _ if number > Self::NEWEST.0 => Err(InvalidApiLevel::TooNew(number)),
             _ => Ok(Self(number)),
         }
     }
 
-    /// Returns the level's number. A cluster serves the level from the feature level with the same number.
+    /// Returns the level's number.
     #[must_use]
     pub const fn number(self) -> u32 {
         self.0
-    }
-
-    /// Returns whether a caller at this level expects a change.
-    #[must_use]
-    pub const fn has(self, change: Change) -> bool {
-        self.0 >= change.since()
     }
 }
 
 impl Default for ApiLevel {
     fn default() -> Self {
-        Self::UNDECLARED
+        Self::OLDEST
     }
 }
 
@@ -141,15 +67,25 @@ impl FromStr for ApiLevel {
 /// The reason why a declaration is not an API level.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum InvalidApiLevel {
-    /// It is not a number, or it is below [`ApiLevel::OLDEST`].
+    /// It is not a number.
     Malformed,
+    /// It is below [`ApiLevel::OLDEST`]. Such a caller expects meanings that requests no longer have.
+    TooOld(u32),
     /// It is the level of a later version.
     TooNew(u32),
 }
 
 impl fmt::Display for InvalidApiLevel {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "must be an API level from {} to {}", ApiLevel::OLDEST, ApiLevel::NEWEST)
+        write!(f, "must be an API level from {} to {}", ApiLevel::OLDEST, ApiLevel::NEWEST)?;
+        if let Self::TooOld(number) = self {
+            write!(
+                f,
+                ": level {number} is no longer served; adapt the program as CHANGELOG.md describes under \"Before you \
+                 upgrade to 0.5.0\", and remove the declaration"
+            )?;
+        }
+        Ok(())
     }
 }
 
@@ -174,11 +110,20 @@ mod tests {
 
     #[test]
     fn a_level_is_a_known_number() {
-        assert_eq!("3".parse(), Ok(ApiLevel::OLDEST));
+        assert_eq!("5".parse(), Ok(ApiLevel::default()));
         assert_eq!(LEVEL_NEWEST.to_string().parse(), Ok(ApiLevel::NEWEST));
         assert_eq!("99".parse::<ApiLevel>(), Err(InvalidApiLevel::TooNew(99)));
-        for text in ["", "2", "+4", "4.0", "4, 5", "newest", "99999999999"] {
+        for text in ["", "+5", "5.0", "5, 6", "newest", "99999999999"] {
             assert_eq!(text.parse::<ApiLevel>(), Err(InvalidApiLevel::Malformed), "{text}");
+        }
+    }
+
+    #[test]
+    fn an_old_level_is_refused_with_the_upgrade_step() {
+        for number in [3, 4] {
+            let error = ApiLevel::new(number).expect_err("the level is no longer served");
+            assert_eq!(error, InvalidApiLevel::TooOld(number));
+            assert!(error.to_string().contains("Before you upgrade to 0.5.0"), "{error}");
         }
     }
 }

@@ -7,6 +7,7 @@ pub mod api_level;
 pub mod audit;
 mod codec;
 pub mod convert;
+pub mod currencies;
 pub mod defaults;
 mod edits;
 mod encoded;

@@ -30,9 +30,8 @@ two_way! {
         expires_after_seconds: expires_after,
         conditions = counted_list(Transaction::CONDITIONS_MAX),
         force,
+        allow_deficit,
     }
-    incoming { allow_deficit: wire.allow_deficit }
-    outgoing { allow_deficit: it.allow_deficit }
     unmapped { memo, reference, metadata, effective_date };
     PostTransaction { transaction_id: transaction, amounts = amounts, keep_pending }
     unmapped { memo, reference, metadata, effective_date };
@@ -243,11 +242,7 @@ fn legs(wire: &[pb::Leg], field: &str, is_pending: bool) -> Validated<Vec<Leg>> 
 
 #[inline]
 const fn terms_of(wire: &pb::Leg) -> LegTerms {
-    LegTerms {
-        up_to: wire.up_to,
-        takes_rest: wire.takes_rest,
-        from_proceeds: wire.from_proceeds,
-    }
+    LegTerms { up_to: wire.up_to, takes_rest: wire.takes_rest, from_proceeds: wire.from_proceeds }
 }
 
 #[inline]

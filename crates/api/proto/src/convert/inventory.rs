@@ -12,28 +12,16 @@ two_way! {
     incoming { reopen_demand: wire.reopen_demand == Some(true) }
     outgoing { reopen_demand: it.reopen_demand.then_some(true) };
     ReceiveStock { location_id: location, asset_id: asset, quantity, from_account_id: from, lot };
-    ReceivePurchase { purchase_id: purchase, quantity, receipt }
-    incoming {
-        earlier_receipt: FromWire::from_wire(&wire.earlier_receipt_sequence, "earlier_receipt_sequence")?,
-        refuse_ambiguous: wire.refuse_ambiguous,
-    }
-    outgoing {
-        earlier_receipt_sequence: it.earlier_receipt.to_wire(),
-        refuse_ambiguous: it.refuse_ambiguous,
+    ReceivePurchase {
+        purchase_id: purchase, quantity, receipt, earlier_receipt_sequence: earlier_receipt, refuse_ambiguous,
     }
     check names_one_receipt;
     PurchaseReceipt { from_account_id: from, lot };
 
-    IssueStock { location_id: location, asset_id: asset, quantity, to_account_id: to, lot }
-    incoming { order_line: FromWire::from_wire(&wire.order_line, "order_line")? }
-    outgoing { order_line: it.order_line.to_wire() };
+    IssueStock { location_id: location, asset_id: asset, quantity, to_account_id: to, lot, order_line };
     OrderLine { plan_id: plan, line_id: line };
-    AdjustStock { location_id: location, asset_id: asset, difference = difference, lot, reason }
-    incoming { require_lot: wire.require_lot }
-    outgoing { require_lot: it.require_lot };
-    CountStock { location_id: location, asset_id: asset, counted = or_zero, lot, reason }
-    incoming { require_lot: wire.require_lot }
-    outgoing { require_lot: it.require_lot };
+    AdjustStock { location_id: location, asset_id: asset, difference = difference, lot, reason, require_lot };
+    CountStock { location_id: location, asset_id: asset, counted = or_zero, lot, reason, require_lot };
     ScrapStock { location_id: location, asset_id: asset, quantity, lot, reason };
     MoveStock { from_location_id: from, to_location_id: to, asset_id: asset, quantity, lot };
 

@@ -12,10 +12,7 @@ two_way! {
         account_id: account = or(AccountId(0)),
         issuer, restricted, user_data,
     } incoming { description: None };
-    SetAccountState { account_id: account, state }
-    incoming { lift: wire.lift }
-    outgoing { lift: it.lift }
-    check lifts_a_freeze;
+    SetAccountState { account_id: account, state, lift } check lifts_a_freeze;
     SetAccountAsset {
         account_id: account, asset_id: asset, allowed, credit_limit = or_zero, may_issue, balance_max, reset_omitted,
     }

@@ -19,9 +19,10 @@ two_way! {
         phase = or(Phase::Continuous),
         price_decimals = at_most(CreateAsset::SCALE_MAX),
     };
-    AmendMarket { market_id: market, tick, lot, quantity_max, notional_max, maker_fee, taker_fee, unit_fees }
-    incoming { notional_min: if_set(&wire.notional_min, "notional_min", or_zero)? }
-    outgoing { notional_min: it.notional_min.to_wire() }
+    AmendMarket {
+        market_id: market, tick, lot, quantity_max, notional_max, maker_fee, taker_fee, unit_fees,
+        notional_min = if_set(or_zero),
+    }
     check amends_something;
 
     SetMarketPhase { market_id: market, phase };

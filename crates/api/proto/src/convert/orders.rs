@@ -23,15 +23,11 @@ two_way! {
         quantity,
     }
     incoming { pricing: pricing(wire)? }
-    outgoing {
-        pricing: it.pricing.to_wire(),
-        deadline: 0,
-        keep_on_disconnect: false,
-    }
+    outgoing { pricing: it.pricing.to_wire() }
     // These are the order's terms (see `order_body`) and its lifetime (see `lifetime.rs`).
     unmapped {
         stop_price, display_quantity, trail, stop_limit_price, stop_worst_price, trail_rate, activation_price,
-        session_id, expires_after_seconds, protection_rate, lease_id, short_sale,
+        session_id, expires_after_seconds, protection_rate, lease_id, short_sale, deadline, keep_on_disconnect,
     }
     check order_is_consistent;
 
@@ -93,12 +89,12 @@ one_way! {
     SessionTimerSet { account_id: account, session_id: session, cancel_at: at, lease_id: lease, held };
 }
 
-/// Builds a message that has the fields of an order's terms, given its other fields and its terms of level 5.
+/// Builds a message that has the fields of an order's terms, given its other fields. Not every such message has the deadline.
 macro_rules! with_terms {
     ($terms:expr, $message:ident { $($other_fields:tt)* }) => {{
         let OrderTerms {
             stop, display, trail, stop_leg, trail_rate, activation, session, protection, is_short_sale, lease,
-            deadline: _, is_kept_on_disconnect: _,
+            deadline: _, is_kept_on_disconnect,
         } = $terms;
         pb::$message {
             stop_price: stop.to_wire(),
@@ -112,6 +108,7 @@ macro_rules! with_terms {
             protection_rate: protection,
             short_sale: is_short_sale,
             lease_id: lease.to_wire(),
+            keep_on_disconnect: is_kept_on_disconnect,
             $($other_fields)*
         }
     }};
@@ -120,7 +117,7 @@ macro_rules! with_terms {
 /// Sets the fields of an order that its terms determine.
 #[must_use]
 pub fn order_with_terms(order: pb::Order, terms: &OrderTerms) -> pb::Order {
-    with_terms!(*terms, Order { keep_on_disconnect: terms.is_kept_on_disconnect, ..order })
+    with_terms!(*terms, Order { ..order })
 }
 
 impl ToWire<pb::NewOrder> for EnterOrder {
@@ -129,7 +126,6 @@ impl ToWire<pb::NewOrder> for EnterOrder {
         let order = pb::NewOrder {
             pricing: order.pricing.filter(|_| terms.protection.is_none()),
             deadline: terms.deadline.to_wire(),
-            keep_on_disconnect: terms.is_kept_on_disconnect,
             ..order
         };
         with_terms!(terms, NewOrder { ..order })
@@ -145,8 +141,7 @@ impl ToWire<pb::OrderTermsSet> for OrderTermsSet {
                 order_id: self.order.0,
                 account_id: self.account.0,
                 market_id: self.market.0,
-                deadline: terms.deadline.to_wire(),
-                keep_on_disconnect: terms.is_kept_on_disconnect
+                deadline: terms.deadline.to_wire()
             }
         )
     }

@@ -20,9 +20,7 @@ two_way! {
         over_issue = or(OverIssue::Refuse),
     };
     ReleaseWorkOrder { work_order_id: work_order, partial };
-    SetWorkOrder { work_order_id: work_order, change }
-    incoming { unused_materials: FromWire::from_wire(&wire.unused_materials, "unused_materials")? }
-    outgoing { unused_materials: it.unused_materials.to_wire() };
+    SetWorkOrder { work_order_id: work_order, change, unused_materials };
     ReplanWorkOrder { work_order_id: work_order, quantity, start_day: start, due_day: due = due_day(wire.start_day) };
 
     Material { component_id: component, quantity, lot };
@@ -38,9 +36,8 @@ two_way! {
         scrap = or_zero,
         loss = or_zero,
         lot,
-    }
-    incoming { missing_issues: FromWire::from_wire(&wire.missing_issues, "missing_issues")? }
-    outgoing { missing_issues: it.missing_issues.to_wire() };
+        missing_issues,
+    };
     UndoCompletion {
         work_order_id: work_order,
         good = good(wire.scrap, wire.loss),

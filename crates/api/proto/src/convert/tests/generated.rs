@@ -92,7 +92,7 @@ fn level_of_omitted_id(wire: &pb::Command) -> u32 {
     }
 }
 
-/// Clients refuse a command by the levels in the protobuf options, and the server by [`Command::since`].
+/// The server names a field that is too new by the protobuf options, and refuses a command by [`Command::since`].
 #[test]
 fn protobuf_options_and_the_core_agree_on_levels() {
     let mut disagreements = BTreeSet::new();
