@@ -40,20 +40,6 @@ pub fn format_percent(millionths: impl Into<i128>) -> String {
     format!("{}%", format(millionths, PERCENT_SCALE).trim_end_matches('0').trim_end_matches('.'))
 }
 
-/// Returns a candle's volume-weighted average price, or `None` if it has no trades. `base_scale` is the scale of the
-/// market's base asset.
-#[must_use]
-pub fn average_price(candle: &crate::api::Candle, base_scale: u32) -> Option<u64> {
-    if candle.average_price != 0 {
-        return Some(candle.average_price);
-    }
-    // Older nodes return only the notional. It is rounded up for each order, so the average derived from it can exceed
-    // the candle's high.
-    let value = u128::from(candle.notional).checked_mul(10_u128.checked_pow(base_scale)?)?;
-    let average = u64::try_from(value.checked_div(candle.quantity.into())?).ok()?;
-    Some(average.min(candle.high).max(candle.low))
-}
-
 /// Parses an unsigned decimal number into the smallest unit of `scale`, without rounding. Surrounding whitespace and
 /// unambiguous thousands separators are accepted.
 ///

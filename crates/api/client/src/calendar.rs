@@ -1,7 +1,6 @@
 //! Market calendars: builds, edits and describes them.
 //!
-//! From feature level 4, the ledger computes a market's phase changes from its calendar. For older clusters,
-//! [`changes`] computes a fixed schedule with the ledger's code.
+//! The ledger computes a market's phase changes from its calendar.
 
 mod edit;
 mod error;
@@ -13,14 +12,13 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use counterfoil_vocabulary::command::{TradingCalendar, TradingPeriod};
-use jiff::Timestamp;
 use jiff::civil::{Date, Time, Weekday};
 use jiff::tz::TimeZone;
 
 pub use self::edit::{CalendarEdit, HoursBasis};
 pub use self::error::CalendarError;
 pub use self::schedule::schedule_end;
-use self::schedule::{DAY_MINUTES, find_zone, fixed_schedule, minutes, to_core};
+use self::schedule::{DAY_MINUTES, minutes};
 use crate::api;
 use crate::format::duration;
 
@@ -46,20 +44,9 @@ pub struct TradingHours {
     pub weekdays: Vec<Weekday>,
     /// The dates on which the market stays closed.
     pub holidays: Vec<Date>,
-    /// The last day to schedule. Defaults to one year from now.
-    pub last_day: Option<Date>,
 }
 
 impl TradingHours {
-    /// Returns the phase changes after `now`, in order, for a `SetMarketSchedule` command.
-    ///
-    /// # Errors
-    /// Returns a [`CalendarError`] if the hours are inconsistent, or if the schedule would be empty or too long.
-    pub fn phase_changes(&self, now: Timestamp) -> Result<Vec<api::PhaseChange>, CalendarError> {
-        let calendar = to_core(&self.calendar(&[])?, &self.zone, self.last_day);
-        Ok(after(fixed_schedule(&calendar, &self.zone, now)?, now))
-    }
-
     /// Returns these hours in the form that the ledger stores. The market is halted during each break, which is given
     /// by its start and end.
     ///
@@ -89,35 +76,6 @@ impl TradingHours {
             ..Default::default()
         })
     }
-}
-
-fn after(mut changes: Vec<api::PhaseChange>, now: Timestamp) -> Vec<api::PhaseChange> {
-    changes.retain(|change| i128::from(change.time) > now.as_nanosecond());
-    changes
-}
-
-/// Converts the command to a `SetMarketSchedule`, for a cluster below feature level 3. The market then keeps its
-/// current phase until the next scheduled change.
-#[must_use]
-pub fn as_schedule(set: api::SetTradingHours, now: Timestamp) -> api::SetMarketSchedule {
-    api::SetMarketSchedule { market_id: set.market_id, changes: after(set.changes, now) }
-}
-
-/// Returns the phase changes for a `SetTradingHours` command, from the start of the current day to `last_day`. Without
-/// a last day, the schedule covers a year, or as many whole days as the ledger can store.
-///
-/// The first change is in the past, so that the market always takes its phase immediately. The result depends only on
-/// the local date of `now`.
-///
-/// # Errors
-/// Returns a [`CalendarError`] if the calendar is inconsistent, or if the schedule would be empty or too long.
-pub fn changes(
-    calendar: &api::TradingCalendar,
-    now: Timestamp,
-    last_day: Option<Date>,
-) -> Result<Vec<api::PhaseChange>, CalendarError> {
-    let zone = find_zone(calendar)?;
-    fixed_schedule(&to_core(calendar, &zone, last_day), &zone, now)
 }
 
 /// Formats a minute of a trading date as a time of day, such as `17:30`.

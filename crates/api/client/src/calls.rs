@@ -7,11 +7,10 @@ use futures::future::BoxFuture;
 use tonic::{Code, Request};
 
 use crate::connect::{ClientOptions, ConnectionOptions, MESSAGE_BYTES_MAX, Nodes, retry, retry_commands, with_options};
-use crate::error::ClientError;
+use crate::error::{ClientError, required};
 use crate::id::id_to_bytes;
 use crate::ledgers::check_ledgers;
 use crate::metadata::{RequestMetadata, level_in_environment};
-use crate::recent_rejections::RecentRejections;
 use crate::transport::Transport;
 use counterfoil_net::{Dial, dial_tcp};
 use counterfoil_proto::api_level::ApiLevel;
@@ -27,7 +26,6 @@ pub struct Client {
     pub(crate) metadata: RequestMetadata,
     /// The replacement for `nodes` in a client that runs inside a node.
     pub(crate) transport: Option<Arc<dyn Transport>>,
-    pub(crate) rejected: Arc<RecentRejections>,
 }
 
 macro_rules! calls {
@@ -58,7 +56,7 @@ counterfoil_proto::access_calls!(calls);
 impl Client {
     /// Creates a client for the cluster at these endpoints. List every node: the client does not fetch the cluster's
     /// members, so it can fail over only to these endpoints and to leaders that it has been redirected to. The client
-    /// connects on first use. It declares the API level in `COUNTERFOIL_API_LEVEL`, if that variable is set.
+    /// connects on first use. If `COUNTERFOIL_API_LEVEL` is set, it acts like [`Self::with_api_level`].
     ///
     /// # Errors
     /// Returns [`ClientError::BadEndpoint`] if an endpoint is invalid or there are none, and [`ClientError::Refused`] if
@@ -90,7 +88,6 @@ impl Client {
             nodes: Arc::new(nodes),
             options,
             metadata: RequestMetadata::default().with_api_level(level_in_environment()?),
-            rejected: Arc::default(),
             transport: None,
         })
     }
@@ -103,7 +100,6 @@ impl Client {
             nodes: Arc::new(Nodes::with_channels(Vec::new(), dial_tcp())),
             options: ClientOptions::default(),
             metadata: RequestMetadata::default(),
-            rejected: Arc::default(),
             transport: Some(transport),
         }
     }
@@ -114,7 +110,7 @@ impl Client {
     /// Returns [`ClientError::BadToken`] if the token contains characters that are not allowed.
     pub fn with_token(self, token: &str) -> Result<Self, ClientError> {
         let metadata = self.metadata.with_token(token).ok_or(ClientError::BadToken)?;
-        Ok(Self { metadata, rejected: Arc::default(), ..self })
+        Ok(Self { metadata, ..self })
     }
 
     /// Returns a client whose requests are for the cluster with this id, which `GetStatus` reports in hexadecimal. A
@@ -124,33 +120,29 @@ impl Client {
         Self { metadata: self.metadata.with_cluster_id(id), ..self }
     }
 
-    /// Returns a client that can use markets with `price_decimals`. The program must add those to the quote asset's scale
-    /// in every price, as [`Market::price_scale`](crate::names::Market::price_scale) does. Otherwise, nodes omit such markets
-    /// from lists, and refuse to send or accept their prices with `FINE_PRICES`.
-    #[must_use]
-    pub fn with_fine_prices(self) -> Self {
-        Self { metadata: self.metadata.with_fine_prices(), ..self }
-    }
-
-    /// Returns a client that declares the API level that the program was written for. Its requests then keep their
-    /// meanings in later versions. A cluster below that feature level refuses them with `LEVEL_TOO_LOW`. With `None`,
-    /// the client declares nothing, whatever the environment, and gets the meanings of version 0.3.0.
+    /// Returns a client that requires at least this feature level. A cluster below it refuses the client's requests with
+    /// `LEVEL_TOO_LOW`. With `None`, the client accepts any cluster, whatever the environment specifies.
     #[must_use]
     pub fn with_api_level(self, level: impl Into<Option<ApiLevel>>) -> Self {
         Self { metadata: self.metadata.with_api_level(level.into()), ..self }
     }
 
-    /// Returns the API level whose meanings the client gets.
+    /// Returns the lowest feature level that the client requires.
     #[must_use]
-    pub fn api_level(&self) -> ApiLevel {
-        self.metadata.api_level.unwrap_or(ApiLevel::UNDECLARED)
+    pub const fn api_level(&self) -> ApiLevel {
+        self.metadata.api_level
     }
 
-    /// Returns the distinct warnings that this client and its clones have received. A node warns a caller that declares
-    /// no API level if an old default has affected its request.
+    /// Has no effect: every client can use markets with `price_decimals`. The manual of version 0.4.0 shows this call.
     #[must_use]
-    pub fn warnings(&self) -> Vec<String> {
-        self.metadata.warnings.all()
+    pub const fn with_fine_prices(self) -> Self {
+        self
+    }
+
+    /// Returns an empty list: nodes send no warnings. The manual of version 0.4.0 shows this call.
+    #[must_use]
+    pub const fn warnings(&self) -> Vec<String> {
+        Vec::new()
     }
 
     /// Like [`Self::with_cluster_id`], for the ledger id, which also differs between clusters of the same name. A node
@@ -171,10 +163,7 @@ impl Client {
     /// Returns an error if a node returns a non-retryable error, such as for a malformed command, or the deadline
     /// expires.
     pub async fn execute(&self, command: api::Command) -> Result<api::CommandResult, ClientError> {
-        let request = api::ExecuteRequest { command: Some(command) };
-        let result = self.call(&request).await?.result;
-        self.rejected.add(request.command.as_slice(), result.as_slice());
-        result.ok_or_else(|| ClientError::Protocol("the response has no result".to_owned()))
+        required(self.call(&api::ExecuteRequest { command: Some(command) }).await?.result)
     }
 
     /// Returns the result that a command on a transfer or a transaction would have now, without executing it.
@@ -182,8 +171,7 @@ impl Client {
     /// # Errors
     /// Same as [`Self::execute`].
     pub async fn preview(&self, command: api::Command) -> Result<api::CommandResult, ClientError> {
-        let result = self.call(&api::PreviewRequest { command: Some(command) }).await?.result;
-        result.ok_or_else(|| ClientError::Protocol("the response has no result".to_owned()))
+        required(self.call(&api::PreviewRequest { command: Some(command) }).await?.result)
     }
 
     /// Executes a batch of commands, each exactly once.
@@ -191,9 +179,7 @@ impl Client {
     /// # Errors
     /// Returns an error if a node returns a non-retryable error or the deadline expires.
     pub async fn submit(&self, request: api::SubmitRequest) -> Result<api::SubmitResponse, ClientError> {
-        let response = self.call(&request).await?;
-        self.rejected.add(&request.commands, &response.results);
-        Ok(response)
+        self.call(&request).await
     }
 
     /// Returns the stored result of the command with this id, or `None` if the id is unused in `scope`. `account_id`
@@ -258,21 +244,15 @@ impl Client {
                 request.set_timeout(timeout);
                 rpc::call(channel, method.path, request, MESSAGE_BYTES_MAX)
             };
-            let response = if method.has_commands {
-                self.check_level(method, message).await?;
-                let check_and_send = move |channel, timeout| async move {
+            let check_and_send = move |channel, timeout| async move {
+                if writes {
                     check_ledgers(&self.nodes, &self.metadata, self.options).await?;
-                    send(channel, timeout).await
-                };
+                }
+                send(channel, timeout).await
+            };
+            let response = if method.has_commands {
                 retry_commands(&self.nodes, &options, check_and_send).await?
             } else {
-                let check_and_send = move |channel, timeout| async move {
-                    if writes {
-                        check_ledgers(&self.nodes, &self.metadata, self.options).await?;
-                    }
-                    self.check_node(&channel, method, message).await?;
-                    send(channel, timeout).await
-                };
                 retry(&self.nodes, &options, check_and_send).await?
             };
             Ok(self.metadata.receive(response))

@@ -3,7 +3,7 @@
 use std::future::{Future, pending, poll_fn};
 use std::pin::Pin;
 use std::sync::atomic::{AtomicU32, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, Once, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::task::Poll;
 use std::time::Duration;
 
@@ -15,7 +15,6 @@ use crate::failover::{Concern, FailoverDetector, NewLeader};
 use crate::last_failure::LastFailure;
 use counterfoil_machine::Instant;
 use counterfoil_net::Dial;
-use counterfoil_vocabulary::rules::LEVEL_FIRST;
 
 /// The client endpoints of the cluster that `counterfoil dev` runs.
 pub const DEFAULT_ENDPOINTS: [&str; 3] = ["http://127.0.0.1:7401", "http://127.0.0.1:7402", "http://127.0.0.1:7403"];
@@ -87,9 +86,6 @@ pub(crate) struct Nodes {
     given: usize,
     dial: Dial,
     pub(crate) failover: FailoverDetector,
-    /// The highest feature level that the cluster has reported.
-    pub(crate) level: AtomicU32,
-    pub(crate) level_prefetch: Once,
 }
 
 impl std::fmt::Debug for Nodes {
@@ -114,14 +110,7 @@ impl Nodes {
 
     pub(crate) fn with_channels(nodes: Vec<(String, Channel)>, dial: Dial) -> Self {
         let given = nodes.len();
-        Self {
-            inner: Mutex::new(NodesState { nodes, current: 0 }),
-            given,
-            dial,
-            failover: FailoverDetector::default(),
-            level: AtomicU32::new(LEVEL_FIRST),
-            level_prefetch: Once::new(),
-        }
+        Self { inner: Mutex::new(NodesState { nodes, current: 0 }), given, dial, failover: FailoverDetector::default() }
     }
 
     /// Fails if there is no node to connect to.

@@ -48,11 +48,10 @@ impl Refusal {
         matches!(self.reason.as_str(), "WRONG_CLUSTER" | "WRONG_PORT")
     }
 
-    /// Returns whether the cluster does not support the command: its feature level is too low, or the node is too old
-    /// to decode the command and therefore reports that it has no body.
+    /// Returns whether the cluster's feature level is too low for the request.
     #[must_use]
     pub fn is_unsupported_command(&self) -> bool {
-        self.reason == "LEVEL_TOO_LOW" || (self.code == Code::InvalidArgument && self.field.ends_with("body"))
+        self.reason == "LEVEL_TOO_LOW"
     }
 
     /// Returns whether the request needs archived history that the node cannot read at the moment. The node itself is
@@ -60,12 +59,6 @@ impl Refusal {
     #[must_use]
     pub fn is_archive_unavailable(&self) -> bool {
         self.reason == "ARCHIVE_UNAVAILABLE"
-    }
-
-    /// The original name of [`Self::is_retryable`].
-    #[must_use]
-    pub fn is_passing(&self) -> bool {
-        self.is_retryable()
     }
 }
 
@@ -168,7 +161,7 @@ pub enum ClientError {
     SessionEnded,
 }
 
-/// Returns the result in the response to an operation.
+/// Returns the result in the response to a command or an operation.
 pub(crate) fn required(result: Option<api::CommandResult>) -> Result<api::CommandResult, ClientError> {
     result.ok_or_else(|| ClientError::Protocol("the response has no result".to_owned()))
 }

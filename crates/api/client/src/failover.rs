@@ -17,8 +17,8 @@ use std::time::Duration;
 use futures::FutureExt as _;
 use futures::future::{BoxFuture, Shared, WeakShared, select_all};
 use tokio::time::{Instant, sleep, timeout};
+use tonic::Status;
 use tonic::transport::Channel;
-use tonic::{Code, Status};
 use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_check_response::ServingStatus;
 use tonic_health::pb::health_client::HealthClient;
@@ -95,8 +95,6 @@ async fn wait_for_candidate(node: Channel, suspect: Option<Channel>, concern: Co
         };
         match outcome {
             Ok(()) => return,
-            // The node is too old to have the service. The other timeouts still apply.
-            Err(status) if status.code() == Code::NotFound => pending().await,
             Err(_) => sleep(OVERDUE_MIN).await,
         }
     }

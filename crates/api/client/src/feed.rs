@@ -1,7 +1,5 @@
 //! Market data streams that resume after node failures.
 
-use bytes::Bytes;
-use counterfoil_proto::rpc::{ApiRequest as _, Payload as _, Rpc};
 use tonic::transport::Channel;
 use tonic::{Request, Response, Status, Streaming};
 
@@ -37,11 +35,6 @@ pub trait Subscription: Clone {
     fn timeline(_message: &Self::Message) -> &str {
         ""
     }
-
-    /// Returns the RPC and the encoded request, so that the client can check that the node supports its fields.
-    fn encoded(&self) -> Option<(Rpc, Bytes)> {
-        None
-    }
 }
 
 macro_rules! subscriptions {
@@ -54,10 +47,6 @@ macro_rules! subscriptions {
                 request: Request<Self>,
             ) -> Result<Response<Streaming<Self::Message>>, Status> {
                 node.$call(request).await
-            }
-
-            fn encoded(&self) -> Option<(Rpc, Bytes)> {
-                Some((Self::RPC, self.to_bytes()))
             }
 
             fn resume_after(&mut self, message: &Self::Message) {
@@ -164,9 +153,6 @@ impl<S: Subscription> Feed<S> {
 
     async fn open(&self) -> Result<(String, Response<Streaming<S::Message>>), ClientError> {
         retry_at(&self.client.nodes, &self.client.options, Some(OVERDUE_MIN), move |channel, _| async move {
-            if let Some((rpc, request)) = self.request.encoded() {
-                self.client.check_node(&channel, rpc, &request).await?;
-            }
             let node = MarketDataServiceClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
             S::open(node, self.client.metadata.attach(self.timeline.request(self.request.clone())?)).await
         })

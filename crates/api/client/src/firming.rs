@@ -112,7 +112,7 @@ impl Firming {
 }
 
 /// Returns the result for `id` if that id has been used: the original result if it belongs to a firming of `plan` (a
-/// name or id), or else `ID_REUSED`. Below feature level 4, any rejection under `id` is returned. Nothing is ordered.
+/// name or id), or else `ID_REUSED`. Nothing is ordered.
 ///
 /// # Errors
 /// Returns a [`LookupError`] if a request fails or `plan` is unknown or ambiguous.

@@ -53,8 +53,7 @@ impl DerivedIds {
     }
 }
 
-/// Encodes a text key of 1 to 128 bytes, for `Command.id` or for any request field that refers to a command. Text keys
-/// require feature level 3.
+/// Encodes a text key of 1 to 128 bytes, for `Command.id` or for any request field that refers to a command.
 #[must_use]
 pub fn key_to_bytes(key: &str) -> Bytes {
     Bytes::copy_from_slice(key.as_bytes())

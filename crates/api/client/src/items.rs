@@ -7,31 +7,16 @@ use tonic::Code;
 use crate::error::required;
 use crate::{Client, ClientError, api, id_to_bytes};
 
-/// The feature level that introduced exact costs.
-const FINE_COST_LEVEL: u32 = 2;
-
-/// The reason why [`define_with_fine_cost`] failed.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum FineCostError {
-    /// A request failed.
-    #[error(transparent)]
-    Client(#[from] ClientError),
-    /// The command requires this feature level, and the cluster runs at a lower one. Nothing was changed.
-    #[error("a cost with more decimal places than its currency requires feature level {0}")]
-    FeatureLevel(u32),
-}
-
 /// Defines an item with a cost in millionths of the currency's smallest unit.
 ///
 /// # Errors
-/// Returns an error if the cluster's feature level is too low or a request fails. It is safe to retry with the same
-/// `id`.
+/// Returns an error if the request fails. It is safe to retry with the same `id`.
 pub async fn define_with_fine_cost(
     client: &Client,
     id: CommandId,
     item: api::DefineItem,
     fine_cost: u64,
-) -> Result<api::CommandResult, FineCostError> {
+) -> Result<api::CommandResult, ClientError> {
     define_with_fine_cost_and_key(client, id_to_bytes(id), item, fine_cost).await
 }
 
@@ -44,9 +29,7 @@ pub async fn define_with_fine_cost_and_key(
     key: Bytes,
     item: api::DefineItem,
     fine_cost: u64,
-) -> Result<api::CommandResult, FineCostError> {
-    // A text key requires a higher level, which the node's own error names.
-    let is_binary_id = key.len() == size_of::<CommandId>();
+) -> Result<api::CommandResult, ClientError> {
     let request = api::SaveItemRequest {
         id: key,
         asset_id: item.asset_id,
@@ -62,12 +45,7 @@ pub async fn define_with_fine_cost_and_key(
         phantom: Some(item.phantom),
         ..Default::default()
     };
-    match client.save_item(request).await {
-        Err(ClientError::Refused(refusal)) if refusal.is_unsupported_command() && is_binary_id => {
-            Err(FineCostError::FeatureLevel(FINE_COST_LEVEL))
-        }
-        response => Ok(required(response?.result)?),
-    }
+    required(client.save_item(request).await?.result)
 }
 
 /// Returns the item of an asset, or `None` if the asset is not an item.

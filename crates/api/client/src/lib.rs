@@ -6,9 +6,7 @@
 //! [`Watch`] streams events and [`Feed`] streams market data. Errors are retried
 //! if [`Refusal::is_retryable`] returns true.
 //!
-//! Request structs have the fields of feature level 3 by default, so that struct literals keep compiling. The Cargo
-//! features `api-4` and `api-5` add those of the later levels. Enable one in a program, not in a library. Separately, a
-//! new program declares the meanings that it expects with [`Client::with_api_level`].
+//! Later versions add fields to request structs, so end each struct literal with `..Default::default()`.
 //!
 //! The public modules help to build user-facing tools:
 //!
@@ -18,10 +16,9 @@
 //! | [`accounting`] | formats statements and trial balances; has an example of a transaction |
 //! | [`amounts`], [`units`], [`prices`], [`dates`] | parse and format amounts, quantities with units, prices, dates and timestamps |
 //! | [`notation`] | parses durations, times and rates as users type them |
-//! | [`calendar`], [`time_zones`] | convert trading hours into a market schedule, and edit a stored calendar; look up time zones |
+//! | [`calendar`], [`time_zones`] | build and edit a market's calendar; look up time zones |
 //! | [`firming`], [`bom`] | firm a production plan; expand a bill of materials |
 //! | [`items`], [`stock`] | define and describe items; quarantine lots and value stock |
-//! | [`amendments`] | replaces orders and reverses transfers idempotently |
 //! | [`display`] | formats any message, with names for ids and scaled amounts |
 //! | [`rejections`] | names a rejection and describes the limit or balance that caused it |
 //! | [`tokens`], [`audit`] | generate access tokens; describe the audit trail |
@@ -35,12 +32,12 @@
 //!
 //! ```no_run
 //! use counterfoil_client::api::{Command, NewOrder, Side, command::Body, new_order::Pricing};
-//! use counterfoil_client::{ApiLevel, Client, ClientOptions, id_to_bytes, random_id};
+//! use counterfoil_client::{Client, ClientOptions, id_to_bytes, random_id};
 //!
 //! #[tokio::main(flavor = "current_thread")]
 //! async fn main() -> Result<(), Box<dyn std::error::Error>> {
 //!     let endpoints = ["127.0.0.1:7401", "127.0.0.1:7402", "127.0.0.1:7403"];
-//!     let client = Client::new(&endpoints, ClientOptions::default())?.with_api_level(ApiLevel::new(5)?);
+//!     let client = Client::new(&endpoints, ClientOptions::default())?;
 //!     let order = NewOrder {
 //!         account_id: 1001,
 //!         market_id: 1,
@@ -60,7 +57,6 @@
 //! ```
 
 pub mod accounting;
-pub mod amendments;
 pub mod amounts;
 pub mod audit;
 pub mod backups;
@@ -82,7 +78,6 @@ mod id;
 pub mod items;
 mod last_failure;
 mod ledgers;
-mod levels;
 pub mod load;
 pub mod membership;
 mod metadata;
@@ -92,7 +87,6 @@ mod pager;
 pub mod polling;
 pub mod prices;
 pub mod readiness;
-mod recent_rejections;
 pub mod rejections;
 mod session;
 pub mod stock;
@@ -100,7 +94,6 @@ mod stream;
 pub mod tokens;
 mod transport;
 pub mod units;
-mod warnings;
 mod watch;
 
 pub use calls::Client;

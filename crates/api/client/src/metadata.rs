@@ -1,5 +1,5 @@
-//! The metadata that the client attaches to every request: the cluster id, the ledger id, the bearer token, the API
-//! level, and whether the caller reads fine prices.
+//! The metadata that the client attaches to every request: the cluster id, the ledger id, the bearer token and the API
+//! level.
 //!
 //! Clusters that were formed separately under the same name look identical, and a client may be given nodes of several
 //! by mistake. The first response therefore pins the ledger id. Later requests carry that id, and a node with a
@@ -17,8 +17,6 @@ use tonic::{Request, Response, Status};
 
 use crate::error::ClientError;
 
-use crate::warnings::Warnings;
-
 /// The metadata key of the id of the cluster that a request is for.
 const CLUSTER_METADATA: &str = "counterfoil-cluster-id";
 
@@ -34,7 +32,7 @@ const TIMELINE_METADATA: &str = "counterfoil-timeline";
 /// The metadata key of the bearer token.
 const TOKEN_METADATA: &str = "authorization";
 
-/// Request metadata. Clones share the pinned ledger id. Nodes of the first release do not report a ledger id.
+/// Request metadata. Clones share the pinned ledger id.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct RequestMetadata {
     cluster: Option<MetadataValue<Ascii>>,
@@ -44,9 +42,7 @@ pub(crate) struct RequestMetadata {
     node: Option<MetadataValue<Ascii>>,
     token: Option<MetadataValue<Ascii>>,
     client: Option<MetadataValue<Ascii>>,
-    reads_fine_prices: bool,
-    pub api_level: Option<ApiLevel>,
-    pub warnings: Arc<Warnings>,
+    pub api_level: ApiLevel,
 }
 
 impl RequestMetadata {
@@ -86,15 +82,11 @@ impl RequestMetadata {
         Self { node: Some(id.into()), ..self }
     }
 
-    pub fn with_fine_prices(self) -> Self {
-        Self { reads_fine_prices: true, ..self }
-    }
-
     pub fn with_api_level(self, api_level: Option<ApiLevel>) -> Self {
-        Self { api_level, ..self }
+        Self { api_level: api_level.unwrap_or_default(), ..self }
     }
 
-    /// Adds the ids and the token to a request.
+    /// Adds the ids, the token and the declarations to a request.
     pub fn attach<T>(&self, mut request: Request<T>) -> Request<T> {
         let (cluster, ledger, token) = (self.cluster.clone(), self.ledger.get().cloned(), self.token.clone());
         let node = self.node.clone();
@@ -106,12 +98,9 @@ impl RequestMetadata {
         if let Some(client) = &self.client {
             request.metadata_mut().insert(CLIENT_ID_METADATA, client.clone());
         }
-        if let Some(level) = self.api_level {
-            request.metadata_mut().insert(api_level::METADATA, level.number().into());
-        }
-        if self.reads_fine_prices {
-            request.metadata_mut().insert(fine_prices::METADATA, MetadataValue::from_static(fine_prices::DECLARED));
-        }
+        // Without these, a node of version 0.4.0 would apply older meanings, and hide markets with fine prices.
+        request.metadata_mut().insert(api_level::METADATA, self.api_level.number().into());
+        request.metadata_mut().insert(fine_prices::METADATA, MetadataValue::from_static(fine_prices::DECLARED));
         request
     }
 
@@ -124,13 +113,12 @@ impl RequestMetadata {
         request
     }
 
-    /// Pins the response's ledger id, keeps its warnings and returns its message.
+    /// Pins the response's ledger id, and returns its message.
     pub fn receive<T>(&self, response: Response<T>) -> T {
         if let Some(id) = response.metadata().get(LEDGER_METADATA) {
             // Only the first id is kept.
             let _ = self.ledger.set(id.clone());
         }
-        self.warnings.add(response.metadata());
         response.into_inner()
     }
 }
@@ -154,7 +142,7 @@ impl StreamTimeline {
         Ok(request)
     }
 
-    /// Adopts the timeline of a stream that a node has accepted. Nodes before version 0.3.0 report none.
+    /// Adopts the timeline of a stream that a node has accepted.
     pub fn receive<T>(&mut self, response: &Response<T>) {
         self.adopt(response.metadata().get(TIMELINE_METADATA).and_then(|text| text.to_str().ok()).unwrap_or_default());
     }
@@ -173,4 +161,19 @@ pub(crate) fn level_in_environment() -> Result<Option<ApiLevel>, ClientError> {
     variable.map(|(_, value)| value.parse::<ApiLevel>()).transpose().map_err(|invalid| {
         ClientError::Refused(Status::invalid_argument(format!("{} {invalid}", api_level::VARIABLE)).into())
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_request_declares_at_least_level_5_and_fine_prices() {
+        for (declared, sent) in [(None, "5"), (ApiLevel::new(6).ok(), "6")] {
+            let request = RequestMetadata::default().with_api_level(declared).attach(Request::new(()));
+            let value = |key: &str| request.metadata().get(key).and_then(|value| value.to_str().ok());
+            assert_eq!(value("counterfoil-api-level"), Some(sent));
+            assert_eq!(value("counterfoil-fine-prices"), Some("1"));
+        }
+    }
 }

@@ -133,8 +133,6 @@ struct AccountCache {
     numbers: HashMap<String, u64>,
     /// Names, by number. A name is empty if the account has none, or if the caller may not read the account.
     names: HashMap<u64, String>,
-    /// Whether the node is too old to have named accounts.
-    is_unsupported: bool,
 }
 
 /// A caching resolver for the names and ids of accounts, assets, markets, plants, plans and principals. Unless noted
@@ -159,15 +157,6 @@ fn is_not_found(error: &ClientError) -> bool {
     matches!(error, ClientError::Refused(refusal) if refusal.code == Code::NotFound)
 }
 
-fn is_unimplemented(error: &ClientError) -> bool {
-    matches!(error, ClientError::Refused(refusal) if refusal.code == Code::Unimplemented)
-}
-
-/// Treats an RPC that an older node does not implement as if it had returned nothing.
-fn empty_if_unimplemented<T: Default>(response: Result<T, ClientError>) -> Result<T, ClientError> {
-    if response.as_ref().is_err_and(is_unimplemented) { Ok(T::default()) } else { response }
-}
-
 impl Names {
     /// Creates a resolver with an empty cache.
     pub fn new(client: Client) -> Self {
@@ -187,7 +176,7 @@ impl Names {
     pub async fn caller(&mut self) -> Result<&api::GetCallerResponse, LookupError> {
         let caller = match self.caller.take() {
             Some(caller) => caller,
-            None => empty_if_unimplemented(self.client.call(&api::GetCallerRequest {}).await)?,
+            None => self.client.call(&api::GetCallerRequest {}).await?,
         };
         Ok(self.caller.insert(caller))
     }
@@ -222,7 +211,7 @@ impl Names {
         if self.principals.is_none() {
             let caller = self.caller().await?;
             self.principals = Some(if caller.may(api::Role::Administrator, Over::Everything(true)) {
-                empty_if_unimplemented(self.client.list(api::ListPrincipalsRequest::default()).await)?
+                self.client.list(api::ListPrincipalsRequest::default()).await?
             } else {
                 let name = caller.principal.clone();
                 vec![api::Principal { principal_id: caller.principal_id, name, ..api::Principal::default() }]

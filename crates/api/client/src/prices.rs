@@ -143,8 +143,7 @@ pub fn per_unit(amount: u64, item: &api::Asset) -> api::ExactPrice {
     api::ExactPrice { amount, millionths: 0, per_quantity: 10_u64.saturating_pow(item.scale) }
 }
 
-/// Returns the price of one whole unit of `item` in the currency's smallest unit, if that is exact and not zero. Such a
-/// price does not require feature level 3.
+/// Returns the price of one whole unit of `item` in the currency's smallest unit, if that is exact and not zero.
 #[must_use]
 pub fn plain(price: api::ExactPrice, item: &api::Asset) -> Option<u64> {
     Some(to_core(price)?.as_price(u8::try_from(item.scale).ok()?)?.0)

@@ -49,13 +49,6 @@ pub async fn details(client: &Client, _: &mut Names, body: &Body, result: &api::
     (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
-/// Like [`describe`], for a caller that does not have the result. Returns `None` unless the command is among the last
-/// 64 with details that [`Client::execute`], [`Client::submit`] or a session sent through this client or a clone.
-pub async fn numbers(client: &Client, _: &mut Names, body: &Body, rejection: Rejection) -> Option<String> {
-    let figures = client.rejected.find(body, rejection)?;
-    Some(describe(client, &figures).await)
-}
-
 async fn fields(client: &Client, message: &DynamicMessage) -> String {
     let described = tokio::time::timeout(LOOKUP_TIMEOUT, display::describe(client, message)).await;
     described.unwrap_or_else(|_| Formatter::new(&Labels::default()).fields(&[message]))

@@ -183,8 +183,6 @@ struct Driver {
 struct Pending {
     request: api::SessionRequest,
     encoded: Bytes,
-    /// The client's own refusal. The request is then sent without its commands, so that responses stay in order.
-    refusal: Option<Refusal>,
 }
 
 impl Pending {
@@ -192,7 +190,7 @@ impl Pending {
         let mut request = template.clone();
         request.request_number = request_number;
         request.commands = commands;
-        Self { encoded: request.to_bytes(), request, refusal: None }
+        Self { encoded: request.to_bytes(), request }
     }
 }
 
@@ -279,9 +277,7 @@ impl Driver {
             registrations.remove(&key);
         }
         let command = |body| api::Command { id: id_to_bytes(random_id()), linked: false, body: Some(body) };
-        let bodies = registrations.into_values();
-        let bodies = bodies.map(resumed);
-        let commands: Vec<_> = bodies.map(command).collect();
+        let commands: Vec<_> = registrations.into_values().map(resumed).map(command).collect();
         for commands in commands.chunks(INTERNAL_COMMANDS_MAX) {
             self.pending.push_front(Pending::new(&self.template, INTERNAL_REQUEST, commands.to_vec()));
         }
@@ -324,10 +320,8 @@ impl Driver {
                     if self.pending.is_empty() {
                         (self.progress, last_response) = (Instant::now(), Instant::now());
                     }
-                    match self.take(request).await {
-                        Ok(()) => continue,
-                        Err(error) => Err(StreamEnd::Fatal(error)),
-                    }
+                    self.take(request);
+                    continue;
                 }
                 opened = &mut opening, if responses.is_none() => match opened {
                     Ok(opened) => {
@@ -374,29 +368,20 @@ impl Driver {
         }
     }
 
-    async fn take(&mut self, request: Option<Vec<api::Command>>) -> Result<(), ClientError> {
+    fn take(&mut self, request: Option<Vec<api::Command>>) {
         let Some(commands) = request else {
             self.ended = true;
-            return Ok(());
+            return;
         };
         self.accepted += 1;
-        let pending = Pending::new(&self.template, self.accepted, commands);
-        let pending = match self.client.check_level(api::SessionRequest::RPC, &pending.encoded).await {
-            Ok(()) => pending,
-            Err(ClientError::Refused(refusal)) => {
-                Pending { refusal: Some(refusal), ..Pending::new(&self.template, self.accepted, Vec::new()) }
-            }
-            Err(error) => return Err(error),
-        };
-        self.pending.push_back(pending);
-        Ok(())
+        self.pending.push_back(Pending::new(&self.template, self.accepted, commands));
     }
 
     /// Delivers a response to the user, and waits if the user is slow. Buffering is bounded by the flow control window
     /// on the node, and by `in_flight` here.
     async fn deliver(&mut self, response: api::SessionResponse) -> Result<(), StreamEnd> {
         let broken = |what: String| Err(StreamEnd::Fatal(ClientError::Protocol(what)));
-        let Some(Pending { request, refusal: own_refusal, .. }) = self.pending.front() else {
+        let Some(Pending { request, .. }) = self.pending.front() else {
             return broken(format!("received a response to request {}, which was not sent", response.request_number));
         };
         if response.request_number != request.request_number {
@@ -408,7 +393,7 @@ impl Driver {
         let results = match response.error.map(Refusal::from) {
             // Later requests must not overtake this one, so retry all of them on a new stream.
             Some(refusal) if refusal.is_retryable() => return Err(StreamEnd::Retry(refusal)),
-            Some(refusal) => Err(own_refusal.clone().unwrap_or(refusal)),
+            Some(refusal) => Err(refusal),
             None if response.results.len() == request.commands.len() => Ok(response.results),
             None => {
                 return broken(format!(
@@ -418,7 +403,6 @@ impl Driver {
                 ));
             }
         };
-        self.client.rejected.add(&request.commands, results.as_deref().unwrap_or_default());
         for (command, result) in request.commands.iter().zip(results.iter().flatten()) {
             let Some((key, registers)) = timer(command) else { continue };
             self.registrations.remove(&key);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use counterfoil_vocabulary::types::{StockCause, ValueAccount, ValueStage};
+use counterfoil_vocabulary::types::{ValueAccount, ValueStage};
 
 use crate::api::command::Body;
 use crate::api::set_lot::Change;
@@ -43,9 +43,7 @@ pub async fn lot_terms(client: &Client, asset_id: u32, lot: &str) -> Result<api:
     let of = Some(api::list_lots_request::Of::Lot(lot.to_owned()));
     let page = Some(api::Page { size: 1, ..Default::default() });
     let response = client.list_lots(api::ListLotsRequest { asset_id, of, page, consistency: None }).await?;
-    // An older node reports the status only with the lot's holders.
-    let terms = response.terms.or_else(|| response.lots.into_iter().next().map(terms_of));
-    Ok(terms.unwrap_or_else(|| api::LotTerms { asset_id, lot: lot.to_owned(), ..Default::default() }))
+    response.terms.ok_or_else(|| ClientError::Protocol("the response has no terms of the lot".to_owned()))
 }
 
 /// Returns all lots of a balance, oldest first.
@@ -60,11 +58,6 @@ pub async fn lots_of(
 ) -> Result<Vec<api::Lot>, ClientError> {
     let of = Some(api::list_lots_request::Of::AccountId(account_id));
     client.list(api::ListLotsRequest { asset_id, of, page: None, consistency }).await
-}
-
-pub(crate) fn terms_of(held: api::Lot) -> api::LotTerms {
-    let api::Lot { asset_id, lot, expires_day, expired, quarantined, .. } = held;
-    api::LotTerms { asset_id, lot, expires_day, expired, quarantined }
 }
 
 /// Describes a lot's expiry date, if it has one, for a receipt that specifies another date.
@@ -129,21 +122,11 @@ pub async fn complete_recall(client: &Client, recall: &mut api::GetRecallRespons
     Ok(())
 }
 
-/// Returns whether the cluster's trial balance can include the value of stock.
-///
-/// # Errors
-/// Returns an error if the request fails.
-pub async fn has_value_in_books(client: &Client) -> Result<bool, ClientError> {
-    client.has_feature_level(counterfoil_vocabulary::rules::VALUE_IN_BOOKS_SINCE).await
-}
-
 /// Returns the account that a change in value debits and, unless the value only moved within its plant, the account
 /// that it credits. Each comes with its type.
 pub fn value_accounts(change: &api::ValueChange) -> impl Iterator<Item = (api::ValueAccount, api::AccountType)> {
     let stage = if change.in_progress { ValueStage::InProgress } else { ValueStage::Stock };
-    let reported = u8::try_from(change.offset_account).ok().and_then(ValueAccount::from_number);
-    // Nodes before version 0.3.0 report only the cause.
-    let offset = reported.or_else(|| StockCause::from_number(u8::try_from(change.cause).ok()?)?.offset_account());
+    let offset = u8::try_from(change.offset_account).ok().and_then(ValueAccount::from_number);
     std::iter::once(stage.account()).chain(offset).map(|account| {
         let name = api::ValueAccount::try_from(i32::from(account.number())).expect("the enums have the same numbers");
         let kind =

@@ -36,7 +36,6 @@ impl NewToken {
         // The secret consists of two random ids.
         let secret = id_to_hex(&id_to_bytes(random_id())) + &id_to_hex(&id_to_bytes(random_id()));
         let secret_hash = blake3::hash(secret.as_bytes()).as_bytes().to_vec().into();
-        #[allow(clippy::needless_update, reason = "the feature api-4 adds a field")]
         let add = api::AddToken { principal, secret_hash, expires_at, ..Default::default() };
         let id = id_to_bytes(id);
         let text = format!("{TOKEN_PREFIX}{}_{secret}", id_to_hex(&id));

@@ -1,6 +1,5 @@
 //! Streams the ledger's records from any sequence number, and resumes after node failures.
 
-use counterfoil_proto::rpc::{ApiRequest as _, Payload as _};
 use futures::future::BoxFuture;
 use tonic::{Response, Streaming};
 
@@ -95,7 +94,6 @@ impl Watch {
             // The request has no timeout, because the stream is open-ended.
             let request = &api::WatchRequest { from_sequence: self.from_sequence, filter: self.filter.clone() };
             retry_at(&self.client.nodes, &self.client.options, Some(OVERDUE_MIN), move |channel, _| async move {
-                self.client.check_node(&channel, api::WatchRequest::RPC, &request.to_bytes()).await?;
                 let mut node = EventServiceClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
                 node.watch(self.client.metadata.attach(self.timeline.request(request.clone())?)).await
             })

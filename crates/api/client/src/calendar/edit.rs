@@ -1,6 +1,7 @@
 //! Builds the command that sets or edits a market's calendar, so that a retry is identical.
 
-use counterfoil_vocabulary::command::{EarlyClose, EditTradingCalendar, TradingCalendar};
+use counterfoil_proto::convert::ToWire;
+use counterfoil_vocabulary::command::{EarlyClose, EditTradingCalendar, OneOffSession, TradingCalendar};
 use counterfoil_vocabulary::types::{self, CommandId};
 use jiff::Timestamp;
 use jiff::civil::{Date, Time};
@@ -50,16 +51,14 @@ impl CalendarEdit {
         }
     }
 
-    fn sessions_by_date(&self) -> Vec<counterfoil_vocabulary::command::OneOffSession> {
+    fn sessions_by_date(&self) -> Vec<OneOffSession> {
         let dated =
             self.one_off_sessions.iter().map(|&(date, open, close)| (day(date), super::schedule::period(open, close)));
         let mut periods: Vec<_> = dated.collect();
         periods.sort_by_key(|(day, period)| (*day, period.open));
         let of_each_date = periods.chunk_by(|one, next| one.0 == next.0);
-        let sessions = of_each_date.map(|all| counterfoil_vocabulary::command::OneOffSession {
-            day: all[0].0,
-            periods: all.iter().map(|(_, period)| *period).collect(),
-        });
+        let sessions = of_each_date
+            .map(|all| OneOffSession { day: all[0].0, periods: all.iter().map(|(_, period)| *period).collect() });
         sessions.collect()
     }
 }
@@ -123,6 +122,12 @@ impl HoursBasis {
         self.now
     }
 
+    /// Returns the stored calendar, or the one that the first attempt of a retry stored.
+    #[must_use]
+    pub const fn calendar(&self) -> Option<&api::TradingCalendar> {
+        self.calendar.as_ref()
+    }
+
     /// Returns whether the first attempt sent a fixed schedule, which only [`Self::command`] reproduces.
     #[must_use]
     pub const fn retries_fixed_schedule(&self) -> bool {
@@ -130,7 +135,8 @@ impl HoursBasis {
     }
 
     /// Returns the command that applies `edit` to `new`, or to the stored calendar if `new` is `None`, and sets a fixed
-    /// schedule. It overwrites concurrent edits, so prefer `running_command` from feature level 4.
+    /// schedule. It overwrites concurrent edits, so use [`Self::running_command`] unless
+    /// [`Self::retries_fixed_schedule`] holds.
     ///
     /// # Errors
     /// Returns a [`CalendarError`] if there is no calendar, or the result is inconsistent.
@@ -150,8 +156,7 @@ impl HoursBasis {
         })
     }
 
-    /// Like [`Self::command`], but the ledger computes the schedule and edits the stored calendar. Requires feature
-    /// level 4.
+    /// Like [`Self::command`], but the ledger computes the schedule and edits the stored calendar.
     ///
     /// # Errors
     /// Returns the [`CalendarError`] for which the ledger would reject the command.
@@ -180,7 +185,7 @@ impl HoursBasis {
             };
             return Ok(api::command::Body::SetTradingHours(Box::new(set)));
         }
-        let edit = counterfoil_proto::convert::ToWire::to_wire(&edit.to_core());
+        let edit = ToWire::to_wire(&edit.to_core());
         let edit = api::EditTradingCalendar { market_id: self.market_id, zone: calendar.zone, ..edit };
         Ok(api::command::Body::EditTradingCalendar(Box::new(edit)))
     }
@@ -212,11 +217,7 @@ fn with_dates(mut calendar: api::TradingCalendar, edited: &TradingCalendar) -> a
     for early in &edited.early_closes {
         calendar.early_closes.push(api::EarlyClose { date: date(early.day).to_string(), close_minute: early.close });
     }
-    {
-        calendar.one_off_sessions.retain(|session| session.date.parse::<Date>().is_err());
-        calendar
-            .one_off_sessions
-            .extend(edited.one_off_sessions.iter().map(counterfoil_proto::convert::ToWire::to_wire));
-    }
+    calendar.one_off_sessions.retain(|session| session.date.parse::<Date>().is_err());
+    calendar.one_off_sessions.extend(edited.one_off_sessions.iter().map(ToWire::to_wire));
     calendar
 }

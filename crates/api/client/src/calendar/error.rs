@@ -65,6 +65,6 @@ pub enum CalendarError {
     #[error("the time zone {0:?} is unknown")]
     UnknownZone(String),
     /// The market has no calendar to change.
-    #[error("the market has no stored calendar: set its opening and closing times, which requires feature level 3")]
+    #[error("the market has no stored calendar: set its opening and closing times")]
     NoCalendar,
 }

@@ -70,7 +70,11 @@ pub fn to_core(calendar: &api::TradingCalendar, zone: &TimeZone, last_day: Optio
     core
 }
 
-/// Returns the schedule that [`changes`](super::changes) describes.
+/// Returns the phase changes from the start of the current day to the calendar's last day. Without a last day, they cover
+/// a year, or as many whole days as the ledger can store.
+///
+/// The first change is in the past, so that the market always takes its phase immediately. The result depends only on
+/// the local date of `now`.
 pub fn fixed_schedule(
     calendar: &TradingCalendar,
     zone: &TimeZone,
@@ -122,7 +126,6 @@ impl From<InvalidCalendar> for CalendarError {
 
 /// Returns the time of a market's last scheduled phase change, or 0 if it has none.
 #[must_use]
-pub fn schedule_end(market: &api::Market) -> u64 {
-    // Older nodes return only the schedule, and newer ones may cut it.
-    market.schedule.last().map_or(0, |change| change.time).max(market.schedule_ends_at)
+pub const fn schedule_end(market: &api::Market) -> u64 {
+    market.schedule_ends_at
 }

@@ -1,7 +1,9 @@
 //! Tests the schedules that calendars give.
 
+use jiff::Timestamp;
 use jiff::civil::{date, time};
 
+use super::schedule::{find_zone, fixed_schedule, to_core};
 use super::*;
 use crate::api::Phase;
 use crate::format::enum_name;
@@ -23,7 +25,6 @@ fn hours(zone: &str, open: Time, close: Time) -> TradingHours {
         closing_auction_minutes: 0,
         weekdays: Weekday::Monday.cycle_forward().take(7).collect(),
         holidays: Vec::new(),
-        last_day: None,
     }
 }
 
@@ -45,6 +46,15 @@ fn lines(changes: &[api::PhaseChange]) -> Vec<String> {
         format!("{} {}", &time[8..16], enum_name(change.phase().as_str_name(), "PHASE"))
     };
     changes.iter().map(line).collect()
+}
+
+fn changes(
+    calendar: &api::TradingCalendar,
+    now: Timestamp,
+    last_day: Option<Date>,
+) -> Result<Vec<api::PhaseChange>, CalendarError> {
+    let zone = find_zone(calendar)?;
+    fixed_schedule(&to_core(calendar, &zone, last_day), &zone, now)
 }
 
 fn stored(set: &api::SetTradingHours) -> api::Market {
@@ -74,7 +84,6 @@ fn a_break_halts_the_market_and_the_schedule_starts_in_the_past() {
         "26 15:00 closed",
     ];
     assert_eq!(lines(&set.changes), expected);
-    assert_eq!(lines(&as_schedule(set, at(NOW)).changes), expected[3..]);
     assert_eq!(describe(&with_lunch()), "Mon Tue Wed Thu Fri Sat Sun 09:00-11:00, 12:00-15:00 UTC");
 }
 

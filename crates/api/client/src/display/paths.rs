@@ -1,7 +1,6 @@
 //! Resolves the path of an `amount_of` or `price_in` option to an asset. options.proto defines paths.
 
 use bytes::Bytes;
-use counterfoil_proto::fine_prices::Decimals;
 use prost_reflect::{DynamicMessage, ReflectMessage as _, Value};
 
 use super::source::{self, Source};
@@ -35,13 +34,14 @@ pub(super) enum PriceDecimals {
 
 impl PriceDecimals {
     pub fn new(scopes: &[&DynamicMessage], path: &str, index: usize) -> Option<Self> {
-        Some(match Decimals::of(path) {
-            None => Self::Known(0),
-            Some(Decimals::Sibling) => {
-                Self::Known(nearest(scopes, "price_decimals").and_then(Value::as_u32).unwrap_or(0))
-            }
-            Some(Decimals::OfMarket(path)) => Self::OfMarket(AssetPath::new(scopes, path, index)?),
-        })
+        // The message that has such a price describes the market itself.
+        if path == "quote_asset_id" {
+            return Some(Self::Known(nearest(scopes, "price_decimals").and_then(Value::as_u32).unwrap_or(0)));
+        }
+        match path.strip_suffix(".quote") {
+            Some(market) => AssetPath::new(scopes, market, index).map(Self::OfMarket),
+            None => Some(Self::Known(0)),
+        }
     }
 }
 

@@ -50,6 +50,5 @@ pub(super) async fn plant_name(source: &impl Source, plant_id: u32) -> Option<St
 
 /// Returns the caller's roles. Check them before a lookup that can be denied, because the audit trail records denials.
 pub(super) async fn caller(source: &impl Source) -> api::GetCallerResponse {
-    // Nodes of the first release have no access control.
     source.read(api::GetCallerRequest {}).await.unwrap_or_default()
 }

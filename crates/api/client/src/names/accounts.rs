@@ -3,9 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use super::{AccountCache, ID_PREFIX, LookupError, Names, STALE, is_unimplemented};
+use super::{AccountCache, ID_PREFIX, LookupError, Names, STALE};
+use crate::api;
 use crate::api::right::Over;
-use crate::{ClientError, api};
 
 /// The maximum number of names, or of numbers, in one request.
 const BATCH_MAX: usize = 1_000;
@@ -34,27 +34,26 @@ impl Names {
             for batch in Vec::from_iter(uncached).chunks(BATCH_MAX) {
                 let names = batch.iter().map(|name| (*name).to_owned()).collect();
                 let request = api::GetAccountNamesRequest { names, account_ids: Vec::new(), consistency };
-                let labels = self.fetch_labels(request).await?;
+                let labels = self.client.get_account_names(request).await?.accounts;
                 for (name, label) in batch.iter().zip(labels).filter(|(_, label)| label.account_id != 0) {
                     self.accounts.numbers.insert((*name).to_owned(), label.account_id);
                     self.add_account_name(label.account_id, &label.name);
                 }
             }
         }
-        let hint = if self.accounts.is_unsupported { " (this node supports only account numbers)" } else { "" };
         let unknown =
-            |key| LookupError::NotFound { message: format!("no such account: {key}{hint}"), suggestions: Vec::new() };
+            |key| LookupError::NotFound { message: format!("no such account: {key}"), suggestions: Vec::new() };
         keys.map(|key| cached(&self.accounts, key).ok_or_else(|| unknown(key))).collect()
     }
 
     /// Fetches the names of these accounts for [`Self::cached_account_name`], with few requests. Names are only for
-    /// display, so this cannot fail: after an error, or against an older node, the accounts have no names. The read
-    /// is stale, so it does not wait for a quorum. A load may evict the names of earlier loads.
+    /// display, so this cannot fail: after an error, the accounts have no names. The read is stale, so it does not wait
+    /// for a quorum. A load may evict the names of earlier loads.
     pub async fn load_account_names(&mut self, ids: impl IntoIterator<Item = u64>) {
         let _ = self.try_load_account_names(ids).await;
     }
 
-    /// Like [`Self::load_account_names`], but returns the error of a failed request. An older node is not an error.
+    /// Like [`Self::load_account_names`], but returns the error of a failed request.
     pub async fn try_load_account_names(&mut self, ids: impl IntoIterator<Item = u64>) -> Result<(), LookupError> {
         if self.accounts.names.len() > CACHED_NAMES_MAX {
             self.accounts.names.clear();
@@ -70,7 +69,7 @@ impl Names {
         for batch in Vec::from_iter(uncached).chunks(BATCH_MAX) {
             let request =
                 api::GetAccountNamesRequest { names: Vec::new(), account_ids: batch.to_vec(), consistency: STALE };
-            let labels = self.fetch_labels(request).await?;
+            let labels = self.client.get_account_names(request).await?.accounts;
             self.accounts.names.extend(batch.iter().copied().zip(labels.into_iter().map(|label| label.name)));
         }
         Ok(())
@@ -107,19 +106,5 @@ impl Names {
         }
         let name = self.account_name(id).await;
         self.caller().await.is_ok_and(|caller| caller.may_account(api::Role::Reader, id, &name))
-    }
-
-    /// Returns the entries for a request. An older node has no names, so it gives no entries.
-    async fn fetch_labels(
-        &mut self,
-        request: api::GetAccountNamesRequest,
-    ) -> Result<Vec<api::AccountLabel>, ClientError> {
-        if !self.accounts.is_unsupported {
-            match self.client.get_account_names(request).await {
-                Err(error) if is_unimplemented(&error) => self.accounts.is_unsupported = true,
-                response => return Ok(response?.accounts),
-            }
-        }
-        Ok(Vec::new())
     }
 }

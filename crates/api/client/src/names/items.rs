@@ -2,7 +2,7 @@
 
 use counterfoil_proto::text::search_key;
 
-use super::{LookupError, NameOrId, Names, empty_if_unimplemented};
+use super::{LookupError, NameOrId, Names};
 use crate::api;
 
 /// The prefix that marks a key as a part number.
@@ -73,7 +73,7 @@ impl Names {
             return Ok(Vec::new());
         }
         let request = api::FindItemsRequest { text: text.to_owned(), partial: false, page: None, consistency: None };
-        Ok(empty_if_unimplemented(self.client.list(request).await)?)
+        Ok(self.client.list(request).await?)
     }
 
     async fn ambiguous(&mut self, key: &str, items: &[api::Item]) -> LookupError {
