@@ -5,13 +5,11 @@
 use std::collections::BTreeMap;
 
 use counterfoil_client::{Client, api, dates};
-use counterfoil_vocabulary::rules::SEPARATE_ISSUERS_SINCE;
 
 use crate::apply::books::existing::{self, ExistingAccount};
 pub use crate::apply::books::prepared::PreparedBooks;
 use crate::apply::books::prepared::net_debits;
-use crate::apply::books::{preflight, send};
-use crate::base::question::take_notes;
+use crate::apply::books::send;
 use crate::base::{
     ControlTotal, ImportError, LineRemarks, Question, Round, after_completion, list, listed, unless_open,
 };
@@ -81,9 +79,7 @@ impl PreparedBooks {
 
     async fn prepare(client: &Client, options: &BooksOptions, notes: &mut Vec<String>) -> Result<Self, ImportError> {
         keys::check_label(&options.label)?;
-        let level = preflight::check_feature_level(client).await?;
         let mut options = options.clone();
-        options.reading.api_level = client.api_level();
         if options.transactions.is_some() {
             options.reading.recorded = earlier::recorded_reading(client, &options).await?;
         }
@@ -98,7 +94,7 @@ impl PreparedBooks {
         }
         files.questions.extend(existing::match_renamed(client, &mut files.chart, options).await?);
         let transactions = files.transactions(options, &assets, today(), notes);
-        let Files { mut chart, mut questions, openings, accounts, unposted, journal } = files;
+        let Files { chart, mut questions, openings, accounts, unposted, journal } = files;
         let path = options.transactions.as_ref().map(|file| file.path.clone()).unwrap_or_default();
         let caller = client.get_caller(api::GetCallerRequest {}).await?;
         let existing = existing::load(client, &chart, &caller).await?;
@@ -109,11 +105,6 @@ impl PreparedBooks {
         let unlisted = unlisted_accounts(&chart, &existing).filter(|_| !options.adds_unknown_accounts);
         questions.extend(unopened.into_iter().chain(unlisted).map(|question| question.at(path.display())));
         unless_open(existing::compare(&chart, &existing, notes), questions)?;
-        if level < SEPARATE_ISSUERS_SINCE {
-            for (Account { open, .. }, _) in chart.accounts.iter_mut().zip(&existing).filter(|it| it.1.is_none()) {
-                open.issuer |= matches!(open.r#type(), api::AccountType::Asset | api::AccountType::Expense);
-            }
-        }
 
         let label = options.label.clone();
         let file_balances = net_debits(&transactions);
@@ -147,19 +138,15 @@ impl PreparedBooks {
             notes.extend(difference.take_if(|_| options.transactions.is_none()).map(|question| question.text));
             unless_open(Ok(()), Vec::from_iter(difference))?;
         }
-        if options.reading.has_level_5() {
-            books.check_types()?;
-        }
+        books.check_types()?;
         books.note_accounts(notes);
         books.check_permissions()?;
         books.check_account_states()?;
         books.check_periods(client).await?;
         let items = books.stock_items(client).await?;
-        books.order = books.funded_order(level, &items, notes)?;
+        books.order = books.funded_order(&items, notes)?;
         books.check_maxima(client).await?;
-        if level >= SEPARATE_ISSUERS_SINCE {
-            books.check_outflows(client, notes).await?;
-        }
+        books.check_outflows(client, notes).await?;
         notes.extend(options.reading.unused_values());
         Ok(books)
     }
@@ -190,22 +177,18 @@ impl PreparedBooks {
     }
 
     fn note_accounts(&self, notes: &mut Vec<String>) {
-        use api::AccountType::Unspecified;
         let mut note = |remark: &str, applies: fn(&Account) -> bool| {
             let names = listed(self.new_accounts().filter(|it| applies(it)).map(|account| &account.name), ", ");
             notes.extend((!names.is_empty()).then(|| format!("{remark}: {names}")));
         };
         note(
             "new accounts found only in transactions, with the type from their rows, --type or their first segment",
-            |it| it.line.is_none() && it.open.r#type() != Unspecified,
+            |it| it.line.is_none(),
         );
-        note("new accounts without a type, which an income statement omits (--type NAME=TYPE sets one)", |it| {
-            it.open.r#type() == Unspecified
-        });
         note("new issuers, which may permanently go below zero", |it| it.open.issuer);
         let existing = self.existing.iter().flatten().filter_map(|it| it.account.as_ref());
-        let names = list(existing.filter(|it| it.r#type() == Unspecified).map(|it| &it.name));
-        let remark = "existing accounts without a type, which an income statement omits (`account describe` sets one)";
+        let names = list(existing.filter(|it| it.r#type() == api::AccountType::Unspecified).map(|it| &it.name));
+        let remark = "existing accounts without a type, which reports cannot classify (`account describe` sets one)";
         notes.extend((!names.is_empty()).then(|| format!("{remark}: {names}")));
     }
 }
@@ -284,7 +267,6 @@ impl Files {
             }
         }
         questions.extend(journal.iter().flat_map(|sheet| of_journal(sheet, options)));
-        notes.extend(take_notes(&mut questions, options.reading.api_level));
         Ok(Self { chart, accounts, journal, unposted: UnpostedEntries::default(), questions, openings: Vec::new() })
     }
 

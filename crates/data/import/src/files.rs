@@ -2,9 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use counterfoil_proto::api_level::Change;
-
-use crate::base::question::take_notes;
 use crate::base::{
     FILE_BYTES_MAX, ImportError, LineRemarks, Question, Report, TableReport, WorkbookLimits, report, too_large,
     unless_open,
@@ -340,7 +337,6 @@ impl<'a> FileReader<'a, '_> {
             self.report.tables.push(describe(&title, &columns, self.options));
             movements::check(&columns, &typical, sheet)?;
             self.questions.extend(of_columns(&columns, &typical, self.options, count == 1)?);
-            take_notes(&mut self.questions, sheet.settings.api_level).iter().for_each(|note| self.note(note));
             if sections.last().is_none_or(|last: &Section<'_>| last.sheet.name != sheet.name) {
                 self.questions.extend(of_titles(&columns, &sheet.titles, &self.options.currency));
             }
@@ -384,19 +380,15 @@ fn describe(title: &str, columns: &Columns, options: &Options) -> TableReport {
     let program = columns.header.program.map(|program| format!(" from {}", program.name)).unwrap_or_default();
     let counts_designators = columns.has(Field::Designators) && !columns.has(Field::Quantity);
     let of_prices = format!("prices are in {} (see --currency)", options.currency);
-    let follows_calendar = options.reading.api_level.has(Change::ImportsFollowCalendar);
     let assumptions = [
         (columns.has_any(&[Field::Price, Field::LineTotal]), of_prices.as_str()),
         (counts_designators, "each quantity is the number of designators"),
         (columns.has(Field::Level), nesting::basis(&options.reading)),
-        (
-            columns.has(Field::LeadTime) && follows_calendar,
-            "lead times are in working days; weeks and months follow the plant's calendar",
-        ),
+        (columns.has(Field::LeadTime), "lead times are in working days; weeks and months follow the plant's calendar"),
         (columns.header.has_inferred_name, "no heading names the parts, so the only column of distinct text does"),
         (columns.has_local_settings, "planning parameters that differ between locations are ignored"),
         (
-            columns.kind == Kind::Bill && columns.has(Field::ValidFrom) && follows_calendar,
+            columns.kind == Kind::Bill && columns.has(Field::ValidFrom),
             "each bill of materials starts on the latest start date of its lines, unless you specify --from",
         ),
     ];
@@ -466,7 +458,6 @@ fn interpret(
     let titles = titles(sections.iter().flat_map(|section| &section.rows));
     let mut entries: Vec<Vec<Entry<'_>>> = Vec::new();
     for (index, (section, reader)) in sections.iter().zip(&readers).enumerate() {
-        reader.note_currencies(&mut remarks[index]);
         let mut problems = Vec::new();
         let (mut table, mut totals) = rows::read(reader, &section.rows, &mut remarks[index], &mut problems)?;
         // No total can agree while rows are unread, so the next pass checks them.

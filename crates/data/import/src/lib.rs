@@ -36,7 +36,6 @@ mod tests;
 pub use encoding_rs::Encoding;
 
 use counterfoil_client::Client;
-use counterfoil_proto::api_level::Change;
 
 pub use crate::apply::prepared::PreparedImport;
 pub use crate::apply::preview::{Action, Entry};
@@ -57,9 +56,6 @@ pub use crate::notation::numbers::DecimalMark;
 pub use crate::read::encoding::by_name as encoding_by_name;
 pub use crate::read::source::InputFile;
 
-/// The days off in a week that does not follow the plant's calendar.
-const WEEKEND_DAYS: u32 = 2;
-
 impl PreparedImport {
     /// Reads the files and determines which commands are needed. Does not change the ledger. `report` receives how the
     /// files were understood, even if the result is an error.
@@ -68,11 +64,7 @@ impl PreparedImport {
     /// Returns an error if a file is invalid, if it conflicts with the ledger, or if a query fails.
     pub async fn new(client: &Client, options: &Options, report: &mut Report) -> Result<Self, ImportError> {
         let mut options = options.clone();
-        options.reading.api_level = client.api_level();
-        options.reading.days_off = match client.api_level().has(Change::ImportsFollowCalendar) {
-            true => locations::days_off(client, &options.plant).await?,
-            false => WEEKEND_DAYS,
-        };
+        options.reading.days_off = locations::days_off(client, &options.plant).await?;
         let options = &options;
         let mut round = match Self::prepare(client, options, report).await {
             Ok(import) => {

@@ -29,10 +29,10 @@ pub struct Directory {
 
 impl Directory {
     /// Loads the names of these accounts.
-    pub async fn of(client: &Client, known: &LedgerState, ids: &[u64]) -> Result<Self, ImportError> {
+    pub async fn of(client: &Client, ids: &[u64]) -> Result<Self, ImportError> {
         let mut directory = Self::default();
         ids.iter().for_each(|id| directory.add(*id, ""));
-        for ids in ids.chunks(LOOKUP_MAX).filter(|_| known.supports_updates) {
+        for ids in ids.chunks(LOOKUP_MAX) {
             let request = api::GetAccountNamesRequest { account_ids: ids.to_vec(), ..Default::default() };
             for (id, label) in ids.iter().zip(client.get_account_names(request).await?.accounts) {
                 directory.add(*id, &label.name);
@@ -75,8 +75,8 @@ impl Directory {
 }
 
 /// Returns the id of the account with exactly this name.
-pub async fn named(client: &Client, known: &LedgerState, name: &str) -> Result<Option<u64>, ImportError> {
-    if !known.supports_updates || !is_name(name) {
+pub async fn named(client: &Client, name: &str) -> Result<Option<u64>, ImportError> {
+    if !is_name(name) {
         return Ok(None);
     }
     let request = api::GetAccountNamesRequest { names: vec![name.to_owned()], ..Default::default() };
@@ -172,7 +172,6 @@ impl NewAccounts {
     pub async fn add(
         &mut self,
         client: &Client,
-        known: &LedgerState,
         account: &AccountRef,
         prefix: &str,
         issuer: bool,
@@ -181,16 +180,12 @@ impl NewAccounts {
         let fail = |reason: &str| Err(ImportError::Invalid(format!("cannot create an account for {label}: {reason}")));
         let exported = account.exported_name.as_deref();
         if let (Some(name), Ok(id)) = (exported, account.text.parse())
-            && (name.is_empty()
-                || is_name(name) && known.supports_updates && named(client, known, name).await?.is_none())
+            && (name.is_empty() || is_name(name) && named(client, name).await?.is_none())
             && self.is_free(client, id, name, issuer).await?
         {
             return Ok((self.push(id, name, issuer), name.to_owned()));
         }
         let name = exported.filter(|name| !name.is_empty()).map_or_else(|| imported(prefix, label).1, str::to_owned);
-        if !known.supports_updates {
-            return fail("account names require feature level 3. Create the account, and use its id in the file");
-        }
         if !is_name(&name) {
             return fail(&format!(
                 "{name:?} is not a valid account name. Change it in the file. A name has at most 256 bytes \
@@ -198,7 +193,7 @@ impl NewAccounts {
                  cannot be empty, or start or end with a space"
             ));
         }
-        let id = match named(client, known, &name).await? {
+        let id = match named(client, &name).await? {
             None => self.derive(client, [prefix, &name], &name, issuer).await?,
             Some(id) if self.is_free(client, id, &name, issuer).await? => self.push(id, &name, issuer),
             Some(id) => return fail(&format!("account {id} is already named {name}, and is used for something else")),

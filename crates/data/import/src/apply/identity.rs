@@ -111,7 +111,7 @@ pub async fn find(client: &Client, catalogue: &Catalogue, known: &LedgerState) -
 }
 
 /// Returns whether the command with this id, or one of its retries, was applied successfully. Each id has two forms,
-/// because `server.strict_command_ids` may have changed since.
+/// because imports before version 0.5.0 could send it without the mark of [`unrestricted`].
 pub async fn was_applied(client: &Client, scope: api::CommandScope, mut id: CommandId) -> Result<bool, ImportError> {
     let rejection = async |id| {
         let request = api::GetCommandResultRequest { scope: scope.into(), id: id_to_bytes(id), ..Default::default() };

@@ -48,12 +48,10 @@ impl Item<'_> {
         let stored = known.details(asset_id).cloned().unwrap_or_default();
         let defined = self.definition(options)?;
         let nothing = api::DescribeItem { asset_id, ..api::DescribeItem::default() };
-        let (described, fine_cost) = match known.supports_details {
-            true => (self.description(&stored), self.fine_cost()?),
-            false => (nothing.clone(), None),
-        };
+        let described = self.description(&stored);
+        let fine_cost = self.fine_cost()?;
         let part_number: Option<Text> = self.text(&stored.part_number, &self.part.own_number);
-        let part_number = part_number.filter(|_| known.supports_updates).map(|number| number.to_string());
+        let part_number = part_number.map(|number| number.to_string());
         let sourcing = suppliers.merge(self.part, &stored, &self.asset, &self.currency)?;
 
         let mut summary = self.differences(&defined, &described, fine_cost, options);
@@ -66,14 +64,14 @@ impl Item<'_> {
             |before: &api::Item| definition(before) == defined && before.fine_cost == fine_cost.unwrap_or(0);
         if described != nothing || !self.before.is_some_and(is_as_before) {
             // The definition is complete, so a zero is not an omission.
-            let clear = options.reading.has_level_5().then(|| api::ClearedSettings { all: true, ..Default::default() });
+            let clear = Some(api::ClearedSettings { all: true, ..Default::default() });
             bodies.push(Body::DefineItem(api::DefineItem { clear, ..defined }));
             // Defining an item clears its fine cost, so set the fine cost again.
             let described = api::DescribeItem { fine_cost, ..described };
             bodies.extend((described != nothing).then(|| Body::DescribeItem(Box::new(described))));
         }
         if part_number.is_some() || sourcing.is_some() {
-            bodies.push(update(nothing, part_number, sourcing, known)?);
+            bodies.push(update(nothing, part_number, sourcing));
         }
         let steps: Vec<Step> = bodies.into_iter().map(|body| Step::new(&self.part.name, body)).collect();
         Ok((!steps.is_empty()).then(|| ItemChange { asset_id, steps, suppliers, summary: summary.join(", ") }))
@@ -216,25 +214,12 @@ impl Item<'_> {
 }
 
 /// Returns the command that stores a part number and suppliers.
-fn update(
-    mut describe: api::DescribeItem,
-    part_number: Option<String>,
-    sourcing: Option<Sourcing>,
-    known: &LedgerState,
-) -> Result<Body, String> {
+fn update(mut describe: api::DescribeItem, part_number: Option<String>, sourcing: Option<Sourcing>) -> Body {
     let (suppliers, prices) = sourcing.map(|it| (it.suppliers, it.exact_prices)).unzip();
     describe.suppliers = suppliers.map(|suppliers| api::Suppliers { suppliers });
-    if known.supports_updates {
-        let (describe, exact_prices) = (Some(describe), prices.map(|prices| api::SupplierPrices { prices }));
-        let update = api::UpdateItem { describe, part_number, exact_prices, ..Default::default() };
-        return Ok(Body::UpdateItem(Box::new(update)));
-    }
-    if prices.is_some_and(|prices| !prices.is_empty()) {
-        return Err("has a supplier's price per pack or with more decimal places than the currency, which requires \
-             feature level 3"
-            .to_owned());
-    }
-    Ok(Body::DescribeItem(Box::new(describe)))
+    let exact_prices = prices.map(|prices| api::SupplierPrices { prices });
+    let update = api::UpdateItem { describe: Some(describe), part_number, exact_prices, ..Default::default() };
+    Body::UpdateItem(Box::new(update))
 }
 
 /// Returns the command that reproduces an item's current definition.

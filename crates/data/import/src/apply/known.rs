@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use counterfoil_client::{Client, ClientError, api};
-use counterfoil_vocabulary::command::{Body, DescribeItem};
 use futures::{StreamExt as _, TryStreamExt as _};
 
 use crate::base::ImportError;
@@ -23,12 +22,6 @@ pub struct LedgerState {
     pub items: BTreeMap<u32, api::Item>,
     /// Plants.
     pub plants: Vec<api::Plant>,
-    /// Whether the cluster's feature level supports item details.
-    pub supports_details: bool,
-    /// Whether it also supports part numbers, exact prices, priced receipts and account names.
-    pub supports_updates: bool,
-    /// Whether the cluster's feature level merges the lots of a balance that has many.
-    pub merges_lots: bool,
     /// The user's permissions.
     pub caller: api::GetCallerResponse,
     /// All versions of the loaded bills of materials, by product.
@@ -49,13 +42,9 @@ impl LedgerState {
         let items = client.list(api::ListItemsRequest::default()).await?;
         let items = items.into_iter().map(|item| (item.asset_id, item)).collect();
         let plants = client.list(api::ListPlantsRequest::default()).await?;
-        let level = client.get_status(api::GetStatusRequest::default()).await?.feature_level;
-        let supports_details = level >= Body::from(DescribeItem::default()).since();
-        let supports_updates = level >= Body::UpdateItem(Box::default()).since();
         let caller = client.get_caller(api::GetCallerRequest {}).await?;
         let assets = Self::of_assets(client.list(api::ListAssetsRequest::default()).await?);
-        let merges_lots = level < counterfoil_vocabulary::rules::UNMERGED_LOTS_SINCE;
-        Ok(Self { items, plants, supports_details, supports_updates, merges_lots, caller, ..assets })
+        Ok(Self { items, plants, caller, ..assets })
     }
 
     /// Creates a state that contains only assets.

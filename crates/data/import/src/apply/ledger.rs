@@ -53,8 +53,7 @@ pub async fn plan(
     let assets = assets(&catalogue, &parts, &known);
     let mut currencies = Currencies { known: &known, parts: &parts, new: Vec::new() };
     let items = items(options, &catalogue, &mut currencies)?;
-    notes.extend(rounded(&items, &known));
-    notes.extend(unsupported(&items, &known));
+    notes.extend(rounded(&items));
     let change = |item: &Item<'_>| item.change(options, &known, &suppliers).map_err(|reason| item.invalid(&reason));
     let changes = collect_all(items.iter().map(change));
     let mut counts = Counts { plant_id: site.plant.plant_id, location_id: site.default_id, ..Counts::default() };
@@ -75,8 +74,7 @@ pub async fn plan(
         Step::new(code.clone(), Body::CreateAsset(api::CreateAsset { asset_id, code, scale, kind }))
     });
     let basics = currencies.chain(accounts.steps).chain(site.step()).collect();
-    let has_strict_ids = known.caller.strict_command_ids;
-    let work = Work { basics, assets, items: changes, boms, stock, counts, has_strict_ids };
+    let work = Work { basics, assets, items: changes, boms, stock, counts };
     Ok(PreparedImport { catalogue, parts, known, site, work })
 }
 
@@ -230,22 +228,9 @@ fn emptied_assemblies(catalogue: &Catalogue, parts: &Parts, known: &LedgerState)
     catalogue.parts.iter().filter(|(key, _)| keeps_bom(key)).filter_map(|(_, part)| question(part)).collect()
 }
 
-/// Returns notes on the texts that the cluster's feature level cannot store.
-fn unsupported(items: &[Item<'_>], known: &LedgerState) -> Vec<String> {
-    let has_numbers = items.iter().any(|item| !item.part.own_number.is_empty());
-    let losses = [
-        (!known.supports_details && !items.is_empty(), "item names, descriptions and units", 2),
-        (!known.supports_updates && has_numbers, "part numbers", 3),
-    ];
-    let note = |(_, texts, level)| {
-        format!("{texts} are not stored below feature level {level}: import again after `cluster upgrade`")
-    };
-    losses.into_iter().filter(|it| it.0).map(note).collect()
-}
-
 /// Returns a note if any standard costs have more decimal places than the ledger stores.
-fn rounded(items: &[Item<'_>], known: &LedgerState) -> Option<String> {
-    let places = |item: &Item<'_>| item.currency.scale + if known.supports_details { amounts::FINE_PLACES } else { 0 };
+fn rounded(items: &[Item<'_>]) -> Option<String> {
+    let places = |item: &Item<'_>| item.currency.scale + amounts::FINE_PLACES;
     let costs = items.iter().filter_map(|item| Some((item, item.part.cost.as_ref()?)));
     let mut finer = costs.filter(|(item, cost)| cost.per_unit(places(item)).is_ok_and(|(_, is_exact)| !is_exact));
     let (item, cost) = finer.next()?;

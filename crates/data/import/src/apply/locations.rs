@@ -73,7 +73,7 @@ impl Site {
         let stock = catalogue.parts.values().flat_map(|part| &part.stock);
         let listed: BTreeSet<&AccountRef> = stock.map(|it| &it.location).filter(|it| !it.text.is_empty()).collect();
         let named = if listed.is_empty() { &[][..] } else { &plant.location_ids };
-        let mut locations = Directory::of(client, known, named).await?;
+        let mut locations = Directory::of(client, named).await?;
         // A role over a plant does not reveal its locations' names. A location that an import created can still be
         // found, because its id is derived from its name.
         let is_hidden = |id: &u64| !known.caller.may_account(api::Role::Reader, *id, &locations.label(*id));
@@ -92,7 +92,7 @@ impl Site {
         let is_single = options.location.is_some() || unknown.len() == 1 && site.plant.location_ids.len() == 1;
         let implied = (is_single && site.assigned.is_empty()).then_some(UnknownLocations::Merge);
         match options.unknown_locations.or(implied) {
-            Some(UnknownLocations::Add) => site.add(client, known, &unknown, accounts).await?,
+            Some(UnknownLocations::Add) => site.add(client, &unknown, accounts).await?,
             Some(UnknownLocations::Merge) => {
                 let default = site.locations.label(default_id);
                 notes.push(format!("the stock listed under {names} is counted at location {default}"));
@@ -157,7 +157,6 @@ impl Site {
     async fn add(
         &mut self,
         client: &Client,
-        known: &LedgerState,
         unknown: &[&AccountRef],
         accounts: &mut NewAccounts,
     ) -> Result<(), ImportError> {
@@ -175,7 +174,7 @@ impl Site {
                     return Err(ImportError::option("--unknown-locations", reason));
                 }
                 None => {
-                    let (id, name) = accounts.add(client, known, location, &self.plant.name, false).await?;
+                    let (id, name) = accounts.add(client, location, &self.plant.name, false).await?;
                     self.locations.add(id, &name);
                     self.plant.location_ids.push(id);
                     id

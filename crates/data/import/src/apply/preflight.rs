@@ -26,12 +26,6 @@ fn rejected(step: &Step, rejection: api::Rejection, detail: &str) -> ImportError
 
 fn check_permissions(PreparedImport { known, site, work, .. }: &PreparedImport) -> Result<(), ImportError> {
     let caller = &known.caller;
-    // An older node does not report the permissions that the caller inherits from a group. The ledger's response to the
-    // first command then reveals a missing role.
-    let inherits = caller.rights.iter().any(|right| matches!(right.over, Some(Over::SameAsPrincipalId(_))));
-    if inherits && caller.inherited_rights.is_empty() {
-        return Ok(());
-    }
     let stock = || work.stock.iter().flat_map(|count| &count.steps);
     let items = work.items.iter().flat_map(|item| &item.steps);
     let lots = stock().filter(|step| matches!(step.body, Body::SetLot(_)));

@@ -32,8 +32,6 @@ const PURPOSE: &str = "(stock)";
 const NO_LOT: &str = "NO-LOT";
 /// The reason code of counts and quarantines.
 const REASON: &str = "IMPORT";
-/// The number of lots that the ledger keeps apart in one location's balance, below feature level 4.
-const LOTS_MAX: usize = 1 << 12;
 
 /// The rows of one item, location and lot.
 #[derive(Debug, Default)]
@@ -162,7 +160,7 @@ impl Counter<'_> {
                       you specify --value '(stock)=opening'";
         note(remark, &|item| item.part.has_valued_stock() && self.is_stocktake(item, levels));
         let has_prices = items.iter().any(|item| item.part.has_valued_stock());
-        if has_prices && self.known.supports_updates && !self.may_price() {
+        if has_prices && !self.may_price() {
             notes.push(format!(
                 "stock is valued at its average cost: the file's prices require the planner role over account {}",
                 self.site.plant.adjustment_account_id
@@ -174,7 +172,7 @@ impl Counter<'_> {
     /// Returns whether stock can be received at a price, which the ledger books against the adjustment account.
     fn may_price(&self) -> bool {
         let adjustment = Over::AccountId(self.site.plant.adjustment_account_id);
-        self.known.supports_updates && self.known.caller.may(api::Role::Planner, adjustment)
+        self.known.caller.may(api::Role::Planner, adjustment)
     }
 
     async fn of_item(&self, item: &Item<'_>, levels: &Levels) -> Result<Vec<Count>, ImportError> {
@@ -233,7 +231,7 @@ impl Counter<'_> {
                 if let Some((_, terms)) = lots.get_mut(&lot) {
                     checks.push(self.set_terms(item, std::mem::take(terms), stored.as_ref(), &mut count).await);
                 }
-                if self.requires_lot(item, &lot) {
+                if requires_lot(item, &lot) {
                     let zeros = self.assign_lot(item, &mut step, on_hand).await;
                     checks.push(zeros.map(|zeros| counts.extend(zeros)));
                 }
@@ -257,12 +255,9 @@ impl Counter<'_> {
         Ok(self.client.list(api::ListLotsRequest { asset_id, of, ..Default::default() }).await?)
     }
 
-    /// Returns whether an item's rows are a stocktake, because the plant has held the item. Below API level 5, only the
-    /// listed locations matter, so that each location can have its own file of opening stock.
+    /// Returns whether an item's rows are a stocktake, because the plant has held the item.
     fn is_stocktake(&self, item: &Item<'_>, levels: &Levels) -> bool {
-        let is_listed = |id: u64| item.part.stock.iter().any(|it| self.site.location_of(&it.location) == id);
-        let mut held = levels.range((item.asset.asset_id, 0)..=(item.asset.asset_id, u64::MAX));
-        let was_held = held.any(|((_, id), _)| self.reading.has_level_5() || is_listed(*id));
+        let was_held = levels.range((item.asset.asset_id, 0)..=(item.asset.asset_id, u64::MAX)).next().is_some();
         self.reading.meaning(PURPOSE).map_or(was_held, |purpose| purpose == "count")
     }
 
@@ -278,11 +273,6 @@ impl Counter<'_> {
             }
         }
         Ok(false)
-    }
-
-    /// Returns whether the ledger would reject a count of this lot, because it is a total of a lot-tracked item.
-    fn requires_lot(&self, item: &Item<'_>, lot: &str) -> bool {
-        lot.is_empty() && item.is_lot_tracked && self.reading.has_level_5()
     }
 
     /// Turns the count of a location's total into a count of one lot, with the same idempotency key. Returns the counts
@@ -368,10 +358,6 @@ impl Counter<'_> {
             let result = listed.add(item, holding, self.site.location_of(&holding.location));
             checks.push(result.map_err(|reason| item.invalid(&format!("{reason} (line {})", holding.line))));
         }
-        if self.known.merges_lots && listed.totals.values().any(|lots| lots.len() > LOTS_MAX) {
-            let reason = format!("has more than {LOTS_MAX} lots in one location: ignore the lots with --columns lot=");
-            checks.push(Err(item.invalid(&reason)));
-        }
         listed
     }
 
@@ -405,9 +391,6 @@ impl Counter<'_> {
         let (asset_id, lot) = (item.asset.asset_id, &wanted.lot);
         if wanted.expires_day.is_none() && !wanted.quarantined {
             return Ok(());
-        }
-        if !self.known.supports_details {
-            return Err(item.invalid("has an expiry date or a quarantine, which requires feature level 2"));
         }
         let (expires_day, quarantined) = match stored {
             Some(stored) => (stored.expires_day, stored.quarantined),
@@ -447,7 +430,7 @@ impl Counter<'_> {
     /// Returns the step that receives units at a location, and their value, if there are units and a usable price.
     fn receipt(&self, item: &Item<'_>, at: u64, lot: &str, total: &Total, quantity: u64) -> Option<(Step, i128)> {
         let price = prices::average(&total.prices).filter(|_| quantity > 0 && self.may_price())?;
-        let lot = if self.requires_lot(item, lot) { NO_LOT } else { lot }.to_owned();
+        let lot = if requires_lot(item, lot) { NO_LOT } else { lot }.to_owned();
         let (asset_id, from_account_id) = (item.asset.asset_id, self.site.plant.adjustment_account_id);
         let receipt = api::ReceiveStock { location_id: at, asset_id, quantity, from_account_id, lot };
         let terms = Some(api::ReceiptTerms { price: Some(price), ..Default::default() });
@@ -481,6 +464,11 @@ impl Counter<'_> {
             }
         }
     }
+}
+
+/// Returns whether the ledger would reject a count of this lot, because it is a total of a lot-tracked item.
+const fn requires_lot(item: &Item<'_>, lot: &str) -> bool {
+    lot.is_empty() && item.is_lot_tracked
 }
 
 fn is_export(item: &Item<'_>) -> bool {

@@ -48,9 +48,6 @@ impl Suppliers {
         for offer in catalogue.parts.values().flat_map(|part| &part.offers) {
             *listed.entry(&offer.supplier).or_default() |= offer.is_listed;
         }
-        if !known.supports_details && listed.values().any(|is_listed| *is_listed) {
-            return Err(ImportError::Invalid("suppliers require feature level 2; see `cluster upgrade`".to_owned()));
-        }
         if listed.is_empty() {
             return Ok(Self::default());
         }
@@ -61,12 +58,12 @@ impl Suppliers {
             if id.is_none() {
                 let mut account = other_account(client, known, supplier).await?.filter(|(id, _)| !new.is_taken(*id));
                 if account.is_none() && choice.map_or(is_listed, |choice| choice == UnknownParts::Add) {
-                    account = Some(new.add(client, known, supplier, PREFIX, true).await?);
+                    account = Some(new.add(client, supplier, PREFIX, true).await?);
                 }
                 account.iter().for_each(|(id, name)| suppliers.accounts.add(*id, name));
                 id = account.map(|(id, _)| id);
             }
-            match id.filter(|_| known.supports_details) {
+            match id {
                 Some(id) => suppliers.assigned.extend([(supplier.clone(), id)]),
                 None => skipped.push(supplier.label()),
             }
@@ -139,12 +136,10 @@ impl Suppliers {
 async fn directory(client: &Client, known: &LedgerState) -> Result<Directory, ImportError> {
     let details = known.items.values().filter_map(|item| item.details.as_ref());
     let ids: BTreeSet<u64> = details.flat_map(|it| &it.suppliers).map(|supplier| supplier.account_id).collect();
-    let mut directory = Directory::of(client, known, &Vec::from_iter(ids)).await?;
-    if known.supports_updates {
-        let named =
-            client.list(api::ListNamedAccountsRequest { name_prefix: PREFIX.to_owned(), ..Default::default() }).await?;
-        named.into_iter().filter_map(|it| it.account).for_each(|it| directory.add(it.account_id, &it.name));
-    }
+    let mut directory = Directory::of(client, &Vec::from_iter(ids)).await?;
+    let named =
+        client.list(api::ListNamedAccountsRequest { name_prefix: PREFIX.to_owned(), ..Default::default() }).await?;
+    named.into_iter().filter_map(|it| it.account).for_each(|it| directory.add(it.account_id, &it.name));
     Ok(directory)
 }
 
@@ -155,7 +150,7 @@ async fn other_account(
     known: &LedgerState,
     supplier: &AccountRef,
 ) -> Result<Option<(u64, String)>, ImportError> {
-    if let Some(id) = accounts::named(client, known, supplier.label()).await? {
+    if let Some(id) = accounts::named(client, supplier.label()).await? {
         return Ok(Some((id, supplier.label().to_owned())));
     }
     let Some(id) = supplier.text.parse().ok().filter(|id| *id != 0 && known.caller.reads(Over::AccountId(*id))) else {

@@ -31,7 +31,7 @@ impl PreparedImport {
 
     /// Compares the value of the priced stock with the plant's value of the same items.
     async fn stock_value(&self, client: &Client) -> Result<Vec<ControlTotal>, ImportError> {
-        if !self.known.supports_updates || self.work.stock.iter().all(|count| count.value.is_none()) {
+        if self.work.stock.iter().all(|count| count.value.is_none()) {
             return Ok(Vec::new());
         }
         let request = api::ListStockValueRequest {

@@ -70,6 +70,10 @@ pub struct Step {
 }
 
 impl Step {
+    fn command(&self, id: CommandId) -> api::Command {
+        api::Command { id: id_to_bytes(unrestricted(id)), linked: false, body: Some(self.body.clone()) }
+    }
+
     /// Creates a step with a random id.
     pub fn new(about: impl Into<String>, body: Body) -> Self {
         Self { about: about.into(), id: random_id(), body }
@@ -87,8 +91,6 @@ pub struct Work {
     pub stock: Vec<Count>,
     /// The plant, the default location and the number of unchanged objects.
     pub counts: Counts,
-    /// Whether the cluster sets `server.strict_command_ids`.
-    pub has_strict_ids: bool,
 }
 
 impl Work {
@@ -124,7 +126,7 @@ impl Work {
         let mut counts = Counts { suppliers: self.dry_run_counts().suppliers, ..self.counts };
         for (steps, count) in phases {
             for steps in steps.chunks(BATCH) {
-                self.send(client, steps, &mut counts, count).await?;
+                Self::send(client, steps, &mut counts, count).await?;
             }
         }
         Ok(counts)
@@ -132,16 +134,10 @@ impl Work {
 
     /// Sends one batch. A command that an earlier import had rejected is retried, because the cause may have been fixed.
     /// The retry has a new id, because an id permanently returns its first result.
-    async fn send(
-        &self,
-        client: &Client,
-        steps: &[&Step],
-        counts: &mut Counts,
-        count: Counter,
-    ) -> Result<(), ImportError> {
+    async fn send(client: &Client, steps: &[&Step], counts: &mut Counts, count: Counter) -> Result<(), ImportError> {
         let mut open: Vec<(CommandId, &Step)> = steps.iter().map(|step| (step.id, *step)).collect();
         while !open.is_empty() {
-            let commands = open.iter().map(|(id, step)| self.command(*id, step)).collect();
+            let commands = open.iter().map(|(id, step)| step.command(*id)).collect();
             let response = client.submit(api::SubmitRequest { commands }).await;
             let response = response.map_err(|it| ImportError::Interrupted(format!("{it}; {}", counts.progress())))?;
             if response.results.len() != open.len() {
@@ -168,12 +164,6 @@ impl Work {
             }
         }
         Ok(())
-    }
-
-    /// All principals of a cluster use the same form of id, so that concurrent imports apply each command once.
-    fn command(&self, id: CommandId, step: &Step) -> api::Command {
-        let id = if self.has_strict_ids { unrestricted(id) } else { id };
-        api::Command { id: id_to_bytes(id), linked: false, body: Some(step.body.clone()) }
     }
 }
 

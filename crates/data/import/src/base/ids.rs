@@ -12,8 +12,8 @@ pub fn retry_id(id: CommandId) -> CommandId {
     derived_id(&[b"anew", &id.0.to_le_bytes()])
 }
 
-/// Returns the form of a derived id that every principal may use with `server.strict_command_ids`. It is as hard to guess
-/// as a random id for anyone who does not have the imported files.
+/// Returns the form of a derived id that every principal may use. It is as hard to guess as a random id for anyone
+/// who does not have the imported files.
 pub const fn unrestricted(id: CommandId) -> CommandId {
     keys::generated_id(id.0)
 }

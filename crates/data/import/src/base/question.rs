@@ -3,8 +3,6 @@
 use std::collections::HashMap;
 use std::fmt;
 
-use counterfoil_proto::api_level::{ApiLevel, Change};
-
 use crate::base::report::{argument, list};
 
 /// A message with more questions about columns than this joins those that have the same answers.
@@ -26,8 +24,6 @@ pub struct Question {
     pub(crate) alternatives: Vec<String>,
     /// Whether an answer to an earlier question may settle this one.
     is_follow_up: bool,
-    /// Whether the question is about an extra column or a total's currency, without which the import can continue.
-    is_about_extra: bool,
     /// The heading and the sample values, if the question is about a column that is not read.
     column: Option<Box<(String, String)>>,
     /// The problem, which other questions can share, and the item or value that has it here.
@@ -54,7 +50,6 @@ impl Question {
             assumption: None,
             alternatives: Vec::new(),
             is_follow_up: false,
-            is_about_extra: false,
             column: None,
             case: None,
             omitted: 0,
@@ -64,7 +59,7 @@ impl Question {
     /// Creates the question about a column that is not read.
     pub(crate) fn of_column(heading: &str, samples: String) -> Self {
         let question = Self::new(column_text(heading, &samples));
-        Self { column: Some(Box::new((heading.to_owned(), samples))), ..question.about_extra() }
+        Self { column: Some(Box::new((heading.to_owned(), samples))), ..question }
     }
 
     pub(crate) fn answer(mut self, option: impl Into<String>, condition: impl Into<String>) -> Self {
@@ -81,10 +76,6 @@ impl Question {
     pub(crate) fn or_assuming(mut self, options: impl IntoIterator<Item = String>) -> Self {
         self.alternatives.extend(options);
         self
-    }
-
-    pub(crate) fn about_extra(self) -> Self {
-        Self { is_about_extra: true, ..self }
     }
 
     pub(crate) fn follow_up(self) -> Self {
@@ -168,12 +159,6 @@ impl fmt::Display for Question {
         }
         Ok(())
     }
-}
-
-/// Removes the questions that do not stop an import at this API level, and returns them as notes.
-pub(crate) fn take_notes(questions: &mut Vec<Question>, level: ApiLevel) -> Vec<String> {
-    let stops_at_extras = level.has(Change::ImportsStopAtExtras);
-    questions.extract_if(.., |question| question.is_about_extra && !stops_at_extras).map(|note| note.text).collect()
 }
 
 /// Splits an option such as `--columns 'unit=Sold in'` into its name and its unquoted value.

@@ -2,10 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use counterfoil_proto::api_level::Change;
-
 use crate::base::Question;
-use crate::base::report::LineRemarks;
 use crate::map::shape::is_harmless_heading;
 use crate::map::{Columns, Field, IDENTITY, Sheet, value_option};
 use crate::notation::vocabulary::{MONEY, TOTALS, folded};
@@ -27,8 +24,6 @@ pub struct TableCurrencies<'a> {
     cell_currencies: BTreeMap<&'static str, usize>,
     /// The first line on which a total or a skipped row names each currency.
     stated: BTreeMap<&'static str, usize>,
-    /// Whether the currency of a total can stop the import. Otherwise it is only noted.
-    checks_totals: bool,
 }
 
 impl<'a> TableCurrencies<'a> {
@@ -44,13 +39,9 @@ impl<'a> TableCurrencies<'a> {
         let listed_currencies = rows.iter().filter(is_read).filter_map(listed).collect();
         let amounts = columns.header.names.iter().filter(|name| words::mentions(name, &MONEY));
         let other_currencies = amounts.filter_map(|name| currencies::in_heading(name)).collect();
-        let checks_totals = sheet.settings.api_level.has(Change::ImportsStopAtExtras);
         let mut cell_currencies = BTreeMap::new();
         for row in rows.iter().filter(|row| !sheet.skipped.contains(row.line)) {
             let is_total = row.cells.iter().any(|cell| TOTALS.contains(&folded(&cell.text)));
-            if is_total && !checks_totals {
-                continue;
-            }
             let amounts = [Field::Price, Field::LineTotal].map(|field| columns.cell(row, field));
             for cell in row.cells.iter().filter(|_| is_total).chain(amounts).filter(|cell| cell.has_digit()) {
                 if let Some(codes) = currencies::in_heading(&cell.text) {
@@ -60,18 +51,7 @@ impl<'a> TableCurrencies<'a> {
         }
         let mut stated = stated_currencies(columns, sheet, rows);
         stated.retain(|codes, _| sheet.settings.meaning(first_code(codes)) != Some(currency));
-        Self { columns, currency, other_currencies, listed_currencies, cell_currencies, stated, checks_totals }
-    }
-
-    /// Notes each total in another currency than the prices, unless it stops the import.
-    pub fn note_unchecked(&self, remarks: &mut LineRemarks) {
-        if self.checks_totals || !self.columns.has_any(&[Field::Price, Field::LineTotal]) {
-            return;
-        }
-        let used = self.currency;
-        for (codes, line) in self.stated.iter().filter(|(codes, _)| !currencies::includes(codes, used)) {
-            remarks.add(*line, format!("names {}, but the prices are imported in {used}", first_code(codes)));
-        }
+        Self { columns, currency, other_currencies, listed_currencies, cell_currencies, stated }
     }
 
     /// Returns whether a price or a total shows a currency.
@@ -92,7 +72,7 @@ impl<'a> TableCurrencies<'a> {
         let is_bare = named.iter().all(Option::is_none) && self.cell_currencies.keys().all(is_foreign);
         let elsewhere = self.cell_currencies.first_key_value().filter(|_| is_bare && implied.is_none());
         let Some(codes) = named.into_iter().flatten().find(is_foreign).or(implied).or(elsewhere.map(|it| *it.0)) else {
-            return if is_open && self.checks_totals { self.check_stated(row, field, &named) } else { Ok(()) };
+            return if is_open { self.check_stated(row, field, &named) } else { Ok(()) };
         };
         let (code, used) = (first_code(codes), self.currency);
         let ignore = self.columns.ignore_option(field);

@@ -5,7 +5,6 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use counterfoil_proto::api_level::{ApiLevel, Change};
 use encoding_rs::Encoding;
 
 use crate::base::{ImportError, list};
@@ -65,8 +64,6 @@ pub struct ReadSettings {
     pub encoding: Option<&'static Encoding>,
     /// Whether a node reads the files, which requires lower limits.
     pub is_upload: bool,
-    /// The API level of the client that runs the import.
-    pub(crate) api_level: ApiLevel,
     /// The days per week on which the plant does not work.
     pub(crate) days_off: u32,
     /// The reading that earlier imports of the same books recorded, if there were any.
@@ -88,11 +85,6 @@ impl ReadSettings {
         let meaning = self.values.get(&text.to_lowercase())?;
         meaning.is_used.store(true, Ordering::Relaxed);
         Some(&meaning.text)
-    }
-
-    /// Returns whether the caller expects the checks and defaults that API level 5 introduced.
-    pub(crate) fn has_level_5(&self) -> bool {
-        self.api_level.has(Change::DocumentsNamed)
     }
 
     /// Returns a note about the `--value` options that have matched nothing. A mapping file can have such options.

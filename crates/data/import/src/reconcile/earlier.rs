@@ -155,7 +155,7 @@ pub async fn remove_imported(
         Some((first, last)) if all_have_ids && it.has_id => {
             *first <= it.date && it.date.get(..precision) <= last.get(..precision)
         }
-        Some(_) if options.reading.has_level_5() && !it.has_id => true,
+        Some(_) if !it.has_id => true,
         // An export may start or end within a day, or omit other tenants' transactions.
         Some((first, last)) => !it.is_foreign && (it.is_duplicate || (*first < it.date && it.date < *last)),
         None => false,

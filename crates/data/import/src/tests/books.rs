@@ -42,7 +42,8 @@ pub fn read_with(
     };
     options.accounts = file("accounts.csv", accounts.as_bytes(), options.accounts.take());
     options.transactions = file("journal.csv", journal.as_ref(), options.transactions.take());
-    let (assets, mut notes) = (Assets::new(Vec::new(), &options).expect("valid assets"), Vec::new());
+    let assets = Assets::new(Vec::new(), &options).map_err(|error| error.to_string())?;
+    let mut notes = Vec::new();
     let today = counterfoil_client::dates::parse("2026-06-15").expect("a date");
     let mut files = Files::open(&options, &mut notes).map_err(|error| error.to_string())?;
     let transactions = files.transactions(&options, &assets, today, &mut notes);

@@ -2,7 +2,6 @@
 
 mod ambiguities;
 mod answers;
-mod api_levels;
 mod assemblies;
 mod batches;
 mod books;
@@ -12,6 +11,7 @@ mod currencies;
 mod descriptions;
 mod details;
 mod effects;
+mod extras;
 mod general_ledgers;
 mod handwritten;
 mod inferences;

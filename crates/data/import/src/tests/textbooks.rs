@@ -78,8 +78,15 @@ fn an_account_with_and_without_its_name_or_punctuation_is_a_question() {
 
 #[test]
 fn the_rupiah_has_a_symbol() {
-    let settings = [("currency", "IDR"), ("new-asset", "IDR=0")];
-    assert_eq!(legs("", "Date,Account,Amount\n2024-01-02,a,Rp 5\n,b,Rp -5", &settings), "a > b 5 IDR");
+    let settings = [("currency", "IDR"), ("new-asset", "IDR=2")];
+    assert_eq!(legs("", "Date,Account,Amount\n2024-01-02,a,Rp 5\n,b,Rp -5", &settings), "a > b 500 IDR");
+}
+
+#[test]
+fn a_new_currency_requires_decimal_places_unless_it_has_no_minor_unit() {
+    let journal = "Date,Account,Amount\n2024-01-02,a,5\n,b,-5";
+    assert_eq!(legs("", journal, &[("currency", "KRW"), ("new-asset", "KRW=0")]), "a > b 5 KRW");
+    assert_contains(&legs("", journal, &[("currency", "IDR"), ("new-asset", "IDR=0")]), &["such as IDR=2"]);
 }
 
 #[test]

@@ -6,27 +6,11 @@ use counterfoil_client::api::right::Over;
 use counterfoil_client::api::{self, AccountType, Rejection, Role};
 use counterfoil_client::{Client, amounts, dates, rejections};
 use counterfoil_vocabulary::decimal;
-use counterfoil_vocabulary::rules::SEPARATE_ISSUERS_SINCE;
 
 use crate::apply::books::funding::{BalanceKey, Funds, Schedule, Shortfall};
 use crate::apply::books::prepared::PreparedBooks;
 use crate::base::{ImportError, Question, list, listed};
 use crate::interpret::books::{AccountIndex, Leg};
-
-/// The feature level that introduced named accounts and transactions.
-const FEATURE_LEVEL: u32 = 3;
-
-/// Returns the cluster's feature level, if it suffices.
-pub async fn check_feature_level(client: &Client) -> Result<u32, ImportError> {
-    let level = client.get_status(api::GetStatusRequest::default()).await?.feature_level;
-    if level >= FEATURE_LEVEL {
-        return Ok(level);
-    }
-    Err(ImportError::Invalid(format!(
-        "importing books requires feature level {FEATURE_LEVEL}, but the cluster runs at level {level}: upgrade all \
-         nodes, then run ctl cluster upgrade"
-    )))
-}
 
 fn rejected(rejection: Rejection, detail: &str) -> ImportError {
     let message = format!("{}: {detail}. Nothing was changed", rejections::name(rejection.into()));
@@ -57,13 +41,9 @@ impl PreparedBooks {
 
     /// Fails if a new account has no type. Any such account may hold revenue or expenses.
     pub(crate) fn check_types(&self) -> Result<(), ImportError> {
-        let untyped = self.untyped_names();
-        if untyped.is_empty() { Ok(()) } else { Err(ImportError::Questions(vec![types_question(&untyped)])) }
-    }
-
-    fn untyped_names(&self) -> Vec<&str> {
         let untyped = self.new_accounts().filter(|it| it.open.r#type() == AccountType::Unspecified);
-        untyped.map(|account| account.name.as_str()).collect()
+        let untyped: Vec<&str> = untyped.map(|account| account.name.as_str()).collect();
+        if untyped.is_empty() { Ok(()) } else { Err(ImportError::Questions(vec![types_question(&untyped)])) }
     }
 
     fn has_role(&self, role: Role, account: AccountIndex) -> bool {
@@ -192,7 +172,6 @@ impl PreparedBooks {
     /// Returns the indexes of the transactions in an order in which every account can pay.
     pub(crate) fn funded_order(
         &mut self,
-        level: u32,
         items: &BTreeSet<u32>,
         notes: &mut Vec<String>,
     ) -> Result<Vec<usize>, ImportError> {
@@ -209,9 +188,7 @@ impl PreparedBooks {
                 funds.spendable.insert((index, balance.asset_id), spendable);
             }
         }
-        if level >= SEPARATE_ISSUERS_SINCE {
-            self.limit_debit_balances(items, &mut funds);
-        }
+        self.limit_debit_balances(items, &mut funds);
         let legs: Vec<_> = self.transactions.iter().map(|it| &*it.legs).collect();
         let [at_end, at_lowest] = funds.clone().deficits(&legs);
         let (schedule, limits) = self
@@ -264,7 +241,7 @@ impl PreparedBooks {
             limits.insert(key, limit.unsigned_abs());
             *funds.spendable.entry(key).or_default() += deficit;
         }
-        Ok((funds.schedule(legs).map_err(|shortfalls| self.shortfall_error(&shortfalls, deficits))?, limits))
+        Ok((funds.schedule(legs).map_err(|shortfalls| self.shortfall_error(&shortfalls))?, limits))
     }
 
     /// Fails if a tenant pays more out of its prefixes than their balances cover. The issuers and the asset and expense
@@ -314,7 +291,7 @@ impl PreparedBooks {
         Ok(())
     }
 
-    fn shortfall_error(&self, shortfalls: &[Shortfall], deficits: &BTreeMap<BalanceKey, i128>) -> ImportError {
+    fn shortfall_error(&self, shortfalls: &[Shortfall]) -> ImportError {
         let describe = |shortfall: &Shortfall| {
             let (account, asset) = (shortfall.balance.0, self.assets.get(shortfall.balance.1));
             let missing = decimal::format(shortfall.missing, asset.scale as u8);
@@ -323,31 +300,12 @@ impl PreparedBooks {
             format!("{} ({state}) is {missing} {} short on line {line}", self.chart.name(account), asset.code)
         };
         let mut detail = format!(
-            "{}: {}. Give each new account its type with --accounts or --type NAME=TYPE (NAME can end in *), or \
+            "{}: {}. Correct the type of a new account with --accounts or --type NAME=TYPE (NAME can end in *), or \
              add the missing opening balances, or have a controller set a credit limit (and allow the asset, if \
              the account is restricted)",
             self.path.display(),
             listed(shortfalls.iter().map(describe), "; ")
         );
-        let untyped = self.untyped_names();
-        // Books without any asset or expense account are missing types rather than funds.
-        let has_debit_side =
-            self.chart.accounts.iter().any(|it| matches!(it.open.r#type(), AccountType::Asset | AccountType::Expense));
-        let short: BTreeSet<&str> = shortfalls.iter().map(|it| self.chart.name(it.balance.0)).collect();
-        if !has_debit_side && short.iter().all(|name| untyped.contains(name)) {
-            // A transaction stops at its first shortfall, which hides those of its other accounts.
-            let overdrawn = deficits
-                .keys()
-                .filter(|it| self.terms(it.0).1 == AccountType::Unspecified && self.existing[it.0].is_none());
-            let overdrawn: BTreeSet<&str> = overdrawn.map(|it| self.chart.name(it.0)).collect();
-            let mut question = types_question(&untyped);
-            let names = Vec::from_iter(overdrawn).join(", ");
-            question.text += &format!(". These have a debit balance, so they cannot be imported without one: {names}");
-            return ImportError::in_file(&self.path, question);
-        }
-        if !untyped.is_empty() {
-            detail = format!("{detail}. These new accounts have no type: {}", untyped.join(", "));
-        }
         if shortfalls.iter().any(|it| self.existing[it.balance.0].is_some()) {
             detail += ". --grant-credit NAME raises the limit of an existing equity, revenue or liability account";
         }
@@ -359,7 +317,7 @@ impl PreparedBooks {
 /// determines a type: `Income Tax` is an expense, and `Sales Returns` has a debit balance.
 fn types_question(untyped: &[&str]) -> Question {
     let text = format!(
-        "these new accounts have no type: {}. An income statement omits such accounts. Specify --accounts with a \
+        "these new accounts have no type: {}. Reports cannot classify such accounts. Specify --accounts with a \
          type column, or --type NAME=TYPE for each. NAME can end in *, and TYPE is asset, liability, equity, \
          revenue or expense",
         untyped.join(", ")

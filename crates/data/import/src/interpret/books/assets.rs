@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use counterfoil_client::{api, id_to_bytes, random_id};
 use counterfoil_proto::convert::command::command;
+use counterfoil_proto::currencies::may_have_no_decimals;
 
 use crate::base::{ImportError, Question, ids};
 use crate::map::books::BooksOptions;
@@ -42,6 +43,12 @@ impl Assets {
             Some(existing) if existing == scale => return Ok(()),
             Some(existing) => return Err(format!("{code} already exists with {existing} decimal places")),
             None => {}
+        }
+        if scale == 0 && !may_have_no_decimals(code) {
+            return Err(format!(
+                "{code} requires decimal places, such as {code}=2. If it has only whole units, first create it with \
+                 `asset create --kind security`"
+            ));
         }
         let mut asset_id = ids::number(&["currency", code]);
         while self.by_id.contains_key(&asset_id) {

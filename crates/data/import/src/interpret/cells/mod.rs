@@ -4,8 +4,6 @@ mod part;
 
 use std::collections::{HashMap, HashSet};
 
-use counterfoil_proto::api_level::Change;
-
 use crate::base::{LineRemarks, Question};
 use crate::interpret::currency::TableCurrencies;
 use crate::interpret::lists::Loss;
@@ -87,7 +85,7 @@ impl<'a> Reader<'a> {
             *starts.entry(offer).or_insert_with(|| start.to_owned()) != start
         };
         let uses_start_dates = match columns.kind {
-            Kind::Bill => sheet.settings.api_level.has(Change::ImportsFollowCalendar),
+            Kind::Bill => true,
             _ => columns.has(Field::ValidFrom) && rows().any(has_other_start),
         };
         Self { columns, sheet, currencies, derives_prices, style, parts, dates, uses_start_dates }
@@ -283,11 +281,6 @@ impl<'a> Reader<'a> {
         let is_significant = |digit| matches!(digit, '1'..='9') || digit == '0' && columns.kind == Kind::Stock;
         let has_total = columns.cell(row, Field::LineTotal).text.contains(is_significant);
         if is_chosen || is_missing && has_total { Field::LineTotal } else { Field::Price }
-    }
-
-    /// Notes the totals whose currency the import does not check.
-    pub fn note_currencies(&self, remarks: &mut LineRemarks) {
-        self.currencies.note_unchecked(remarks);
     }
 
     /// Fails if the row's price is in another currency than the import.

@@ -133,7 +133,7 @@ fn of_total_currencies(sheet: &Sheet, options: &BooksOptions, is_foreign: impl F
                 let question = Question::new(text)
                     .answer(format!("--currency {code}"), format!("if the amounts are in {code}"))
                     .answer(value_option(code, used), format!("if they are in {used}"));
-                questions.push(question.about_extra());
+                questions.push(question);
             }
         }
     }
