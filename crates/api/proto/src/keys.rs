@@ -6,20 +6,18 @@
 //!
 //! A key of exactly 16 bytes is its own id. It is stored from feature level 5, and is not part of the fingerprint.
 
+use std::time::Duration;
+
 use bytes::Bytes;
 
 use crate::invalid::{Invalid, Reason};
 use crate::v1 as pb;
 use counterfoil_vocabulary::command::{AddToken, Annotations, Command};
 use counterfoil_vocabulary::event::RecordView;
-pub use counterfoil_vocabulary::rules::SESSIONS_SINCE;
 use counterfoil_vocabulary::types::{CommandId, TextKey};
 
 /// The length of a binary id. A text key of this length is its own id.
 const ID_BYTES: usize = size_of::<CommandId>();
-
-/// The feature level from which every command stores a text key that is its own id.
-pub const ALL_KEYS_STORED_SINCE: u32 = 5;
 
 /// The maximum length of a text key.
 pub const TEXT_KEY_BYTES_MAX: usize = TextKey::LEN_MAX;
@@ -62,15 +60,29 @@ pub const fn generated_id(random: u128) -> CommandId {
     CommandId(random & !GENERATED_MASK | GENERATED_MARK)
 }
 
-/// Returns whether `principal` can use this binary id or text key without using up one that another principal will
-/// choose: it is `PRINCIPAL/KEY`, or has the form of a random id. `KEY` must have no slash, because a name can.
+/// How long before and after the present a time-ordered id may have been generated. The hash of a text key falls into
+/// that period with a probability of 2.5e-6.
+const ID_AGE_MAX: Duration = Duration::from_hours(7 * 24);
+const ID_LEAD_MAX: Duration = Duration::from_hours(24);
+
+/// Returns whether a binary id or a text key has the form of a random one, which no other principal will choose. `now` is
+/// the time since the Unix epoch. These forms count:
+///
+/// - the text of a UUID of version 4 or 7;
+/// - a [generated id](generated_id), or that of a [session](session_id);
+/// - a recent time-ordered id, such as a UUID of version 7 or a ULID, whose first 48 bits are Unix milliseconds.
 #[must_use]
-pub fn is_private_to(given: &[u8], principal: &str) -> bool {
-    let Some(text) = as_text(given) else {
-        let id = id_of(given);
-        return is_session_id(id) || id == generated_id(id.0);
-    };
-    text.rsplit_once('/').is_some_and(|(owner, _)| owner == principal)
+pub fn is_random_id(given: &[u8], now: Duration) -> bool {
+    if let Some(text) = as_text(given) {
+        let uuid = parse_hex(text).filter(|_| text.len() >= 2 * ID_BYTES);
+        // The version and the variant of RFC 9562, section 4.
+        return uuid.is_some_and(|uuid| matches!(((uuid >> 76) & 0xf, (uuid >> 62) & 0b11), (4 | 7, 0b10)));
+    }
+    let id = id_of(given);
+    let generated_at = Duration::from_millis((id.0 >> 80) as u64);
+    is_session_id(id)
+        || id == generated_id(id.0)
+        || (now.saturating_sub(ID_AGE_MAX)..=now + ID_LEAD_MAX).contains(&generated_at)
 }
 
 /// Returns whether this is the key of an imported transaction: `import:...`, or `import.N:...` for a further attempt.
@@ -177,7 +189,7 @@ pub fn given(id: CommandId, annotations: Option<&Annotations>) -> Bytes {
 }
 
 /// Returns the text key of a record's command. It is empty if the command had a binary id. The record of a rejected
-/// command stores no key. In such a record, and below [`ALL_KEYS_STORED_SINCE`], a key of 16 bytes is read from the id.
+/// command stores no key. In such a record, and below feature level 5, a key of 16 bytes is read from the id.
 #[must_use]
 pub fn key_of(record: RecordView<'_>) -> String {
     let given = record.origin.map(|origin| given(origin.key.id, record.annotations())).unwrap_or_default();
@@ -230,15 +242,29 @@ mod tests {
     }
 
     #[test]
-    fn a_key_is_private_to_at_most_one_principal() {
-        let owners = |given: &[u8]| ["ann", "ann/desk", "an"].map(|name| is_private_to(given, name));
-        assert_eq!(owners(b"ann/17"), [true, false, false]);
-        assert_eq!(owners(b"ann/desk/17"), [false, true, false]);
-        assert_eq!(owners(b"ann/sixteen-byte"), [true, false, false]);
-        for shared in [&b"order-17"[..], b"ann", &id_bytes(id_of(b"ann/17")), &id_bytes(CommandId(1))] {
-            assert_eq!(owners(shared), [false; 3], "{shared:?}");
+    fn only_ids_that_cannot_be_guessed_count_as_random() {
+        let now = Duration::from_secs(1_800_000_000);
+        let ordered = |time: Duration| id_bytes(CommandId((time.as_millis() << 80) | 0x7000_8000_0000_0000_0001));
+        let day = Duration::from_hours(24);
+        for (given, is_random) in [
+            (Bytes::from("3f2b8c1e-9d4a-4e6b-a1c7-5d8e2f9b0a34"), true),
+            ("01a3185c-5000-7e6b-81c7-5d8e2f9b0a34".into(), true),
+            ("3f2b8c1e9d4a4e6ba1c75d8e2f9b0a34".into(), true),
+            (id_bytes(generated_id(u128::MAX)), true),
+            (id_bytes(session_id(7)), true),
+            (ordered(now), true),
+            (ordered(now - 6 * day), true),
+            (ordered(now - 8 * day), false),
+            (ordered(now + 2 * day), false),
+            // A UUID of version 5 is the hash of a name.
+            ("3f2b8c1e-9d4a-5e6b-a1c7-5d8e2f9b0a34".into(), false),
+            ("4000a000000000000001".into(), false),
+            ("order-17".into(), false),
+            (id_bytes(id_of(b"ann/17")), false),
+            (id_bytes(CommandId(1)), false),
+        ] {
+            assert_eq!(is_random_id(&given, now), is_random, "{given:?}");
         }
-        assert_eq!(owners(&id_bytes(generated_id(u128::MAX))), [true; 3]);
     }
 
     #[test]

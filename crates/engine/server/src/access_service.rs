@@ -7,7 +7,6 @@ use tonic::metadata::MetadataValue;
 use tonic::{Request, Response, Status};
 
 use crate::auth::authenticate::{Caller, Permission};
-use crate::auth::fine_prices;
 use crate::auth::freshness::Freshness;
 use crate::authorized::{Authorized, authorized_read};
 use crate::convert::access::{self, to_prefixes};
@@ -157,7 +156,7 @@ impl Access {
             grandfathered_rights: entry.iter().flat_map(|it| grandfathered_rights(it, caller.principals())).collect(),
             prefixes,
             suspended: entry.is_some_and(|entry| entry.principal.suspended),
-            strict_command_ids: caller.has_strict_command_ids(),
+            strict_command_ids: caller.has_checked_ids(),
         });
         if caller.check(Permission::AnyRole).is_ok() {
             response.metadata_mut().insert(HAS_ACCESS_METADATA, MetadataValue::from_static("1"));
@@ -183,10 +182,7 @@ impl Access {
         &self,
         request: Request<pb::ListAuditTrailRequest>,
     ) -> Result<Response<pb::ListAuditTrailResponse>, Status> {
-        authorized_read(&self.freshness, request, async |req, caller: Caller| {
-            let response = self.audit(req, caller.principals().clone()).await?;
-            fine_prices::check(&caller, &response).map(|()| response)
-        })
-        .await
+        authorized_read(&self.freshness, request, |req, caller: Caller| self.audit(req, caller.principals().clone()))
+            .await
     }
 }

@@ -4,7 +4,6 @@ use crate::errors::ApiError;
 use crate::history::ColdPool;
 use counterfoil_core::Ledger;
 use counterfoil_core::archive::{AcceptedLoss, EventRange};
-use counterfoil_core::rules::ACCEPTED_LOSS_SINCE;
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
 use counterfoil_replication::NodeId;
@@ -112,10 +111,6 @@ pub fn ranges(ranges: &[EventRange]) -> Vec<pb::EventRange> {
 
 /// Checks that the ledger can accept the loss of exactly these events.
 pub fn check_loss(ledger: &Ledger, events: EventRange) -> Result<(), ApiError> {
-    let level = ledger.feature_level();
-    if level < ACCEPTED_LOSS_SINCE {
-        return Err(ApiError::LevelTooLow { needed: ACCEPTED_LOSS_SINCE, level });
-    }
     let invalid = |field, end: &str| {
         let reason = format!("is not the {end} of an archived volume; `ctl archive status` lists the damaged ranges");
         Err(Invalid::new(field, Reason::Malformed, reason).into())

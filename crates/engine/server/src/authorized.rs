@@ -5,30 +5,29 @@ use tonic::{Request, Response, Status};
 
 use crate::admission::StreamPermit;
 use crate::auth::authenticate::Caller;
-use crate::auth::fine_prices;
 use crate::auth::freshness::Freshness;
 use crate::auth::permissions::Authorize;
 use crate::auth::redact::{Redact, redacted};
-use crate::compat::{respond, translate_request, translate_response};
 use crate::errors::ApiError;
+use crate::field_check::refuse_unknown_in;
 use crate::stream::ResponseStream;
 
 /// Serves a unary read. `read` computes the response and redacts it.
 ///
 /// # Errors
 /// Same as [`Freshness::serve_read`].
-pub async fn authorized_read<T: Authorize + 'static, M: 'static, F: Future<Output = Result<M, ApiError>>>(
+pub async fn authorized_read<T: Authorize, M, F: Future<Output = Result<M, ApiError>>>(
     freshness: &Freshness,
     request: Request<T>,
     read: impl FnOnce(T, Caller) -> F,
 ) -> Result<Response<M>, Status> {
     let caller = Caller::of(&request)?;
-    let req = translate_request(request, caller.profile());
+    refuse_unknown_in(&request)?;
+    let req = request.into_inner();
     let permission = req.required_permission();
     let read = read(req, caller.clone());
     let response = freshness.serve_read(&caller, permission, std::pin::pin!(read)).await?;
-    fine_prices::check_subject(&caller, permission)?;
-    Ok(respond(response, caller.profile()))
+    Ok(Response::new(response))
 }
 
 /// A request that has passed authorization. Use this type only for RPCs that the admission layer starts after the node
@@ -42,14 +41,15 @@ pub struct Authorized<T> {
     permit: Option<StreamPermit>,
 }
 
-impl<T: Authorize + 'static> Authorized<T> {
+impl<T: Authorize> Authorized<T> {
     /// Checks that the caller has the permission that the request requires.
     ///
     /// # Errors
     /// Returns the error of [`Caller::check`] if the caller does not.
     pub fn of(request: Request<T>) -> Result<Self, ApiError> {
         let (caller, permit) = (Caller::of(&request)?, StreamPermit::of(&request));
-        let req = translate_request(request, caller.profile());
+        refuse_unknown_in(&request)?;
+        let req = request.into_inner();
         let permission = req.required_permission();
         caller.check(permission)?;
         Ok(Self { req, caller, permit: permit.map(|permit| permit.requiring(permission)) })
@@ -69,11 +69,7 @@ impl<T: Authorize + 'static> Authorized<T> {
             // messages. The message has already been read and redacted, so this check sees every change of roles or
             // tokens up to the message's last event.
             caller.check(permission)?;
-            fine_prices::check_subject(&caller, permission)?;
-            let mut response = response?;
-            // The stream's metadata has already been sent, so a warning cannot be delivered.
-            translate_response(&mut response, caller.profile());
-            Ok(response)
+            Ok(response?)
         });
         ResponseStream::new(responses, permit)
     }

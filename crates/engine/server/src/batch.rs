@@ -10,21 +10,20 @@ use crate::auth::access_commands::{check_principal_name, check_session, limit_se
 use crate::auth::authenticate::{Caller, Permission};
 use crate::auth::charge::Charge;
 use crate::auth::command_ids::SharedIds;
-use crate::auth::fine_prices::would_misread;
-use crate::compat::translate_command;
 use crate::errors::ApiError;
 use crate::limits::{LEG_AMOUNTS_MAX, UTC_OFFSETS_MAX};
+use crate::old_retries::{OldRetries, disarm};
+use crate::safe_defaults::{Completion, complete};
 use crate::sequencer::Batch;
 use counterfoil_core::Command;
 use counterfoil_core::access::ApprovalsSummary;
 use counterfoil_core::command::{Body, OrderRef, OrderTerm, Scope, SetAccess};
 use counterfoil_core::event::Right;
 use counterfoil_core::history::Original;
-use counterfoil_core::rules::{RUNNING_CALENDARS_SINCE, SEPARATE_ISSUERS_SINCE};
-use counterfoil_core::types::{AccountId, AssetKind, LeaseId, Over, OwnerId, PrincipalId, Role, Timestamp};
+use counterfoil_core::types::{AccountId, LeaseId, Over, OwnerId, PrincipalId, Role, Timestamp};
 use counterfoil_proto::convert::command::command;
 use counterfoil_proto::convert::{Invalid, Reason, lifetime};
-use counterfoil_proto::keys::{ALL_KEYS_STORED_SINCE, store_id_as_key};
+use counterfoil_proto::keys::store_id_as_key;
 use counterfoil_proto::v1 as pb;
 
 /// The data from a request that its response needs and that the commands' journal records do not contain.
@@ -40,6 +39,8 @@ pub struct RequestMeta {
     pub fingerprints: Vec<u64>,
     /// What the caller's rate limit was charged before the commands ran.
     pub charge: Charge,
+    /// The commands that may be retries from before an upgrade.
+    pub old_retries: OldRetries,
 }
 
 /// The data about one command that its result needs.
@@ -67,8 +68,6 @@ impl RequestMeta {
     fn push(&mut self, id: Bytes, command: &Command, batch: &mut Batch, caller: &Caller) {
         let start = batch.bytes().len();
         batch.push(command);
-        batch.is_coarse |=
-            matches!(command.body, Body::AmendOrder(_) | Body::CancelTrade(_)) && caller.would_misread_prices();
         if let Some(original) = Original::of(&command.body).filter(|_| may_reverse(&command.body, caller)) {
             batch.request_records(original);
         }
@@ -95,7 +94,7 @@ impl RequestMeta {
             }
             _ => {
                 if command.key().scope == Scope::Production {
-                    batch.note_production(command, caller.access_policy().level);
+                    batch.note_production(command);
                 }
                 None
             }
@@ -125,7 +124,7 @@ fn may_reverse(body: &Body, caller: &Caller) -> bool {
 ///
 /// # Errors
 /// Returns an error for the first command that is invalid or not allowed, or if the caller is over its rate limit. No
-/// command is executed in that case.
+/// command is executed in that case. The result must still pass [`OldRetries::check_refused`].
 pub fn batch(
     wire: Vec<pb::Command>,
     commands_max: usize,
@@ -182,17 +181,26 @@ pub fn session_batch(
     Ok(builder.finish(charge))
 }
 
-/// Validates the single command of an `Execute` request, or of the operation whose request has `request_hash`.
+/// The conditions that an operation puts on a command.
+#[derive(Debug, Clone, Copy, Default)]
+pub struct OperationTerms<'a> {
+    /// The hash of the operation's request.
+    pub request_hash: Option<u64>,
+    /// The error of a request that is valid only as a [retry](crate::old_retries).
+    pub refusal: Option<&'a Invalid>,
+}
+
+/// Validates the single command of an `Execute` request, or of an operation.
 ///
 /// # Errors
 /// Same as [`batch`].
 pub fn single(
     wire: Option<pb::Command>,
-    request_hash: Option<u64>,
+    operation: OperationTerms<'_>,
     caller: &Caller,
     now: impl Fn() -> Option<Timestamp>,
 ) -> Result<(Batch, RequestMeta), ApiError> {
-    only_command(wire, Additions { request_hash, ..Additions::default() }, caller, now)
+    only_command(wire, Additions { operation, ..Additions::default() }, caller, now)
 }
 
 /// Validates the command of a `Preview` request.
@@ -210,7 +218,7 @@ pub fn preview(
 #[inline]
 fn only_command(
     wire: Option<pb::Command>,
-    additions: Additions,
+    additions: Additions<'_>,
     caller: &Caller,
     now: impl Fn() -> Option<Timestamp>,
 ) -> Result<(Batch, RequestMeta), ApiError> {
@@ -244,9 +252,9 @@ impl Position {
 
 /// The values that the server adds to a client's command.
 #[derive(Debug, Clone, Copy, Default)]
-struct Additions {
-    /// The hash of the request of the operation that sends the command.
-    request_hash: Option<u64>,
+struct Additions<'a> {
+    /// The terms of the operation that sends the command.
+    operation: OperationTerms<'a>,
     /// See [`SessionTerms::owner`].
     owner: Option<OwnerId>,
     /// The lease that the command joins.
@@ -293,29 +301,30 @@ impl<'a, N: Fn() -> Option<Timestamp>> BatchBuilder<'a, N> {
 
     /// Converts a command, checks it and adds it to the batch. The order of the checks decides which error a client gets.
     #[inline]
-    fn admit(&mut self, mut wire: pb::Command, position: Position, additions: Additions) -> Result<(), ApiError> {
+    fn admit(&mut self, mut wire: pb::Command, position: Position, additions: Additions<'_>) -> Result<(), ApiError> {
         let caller = self.caller;
         let locate = |invalid| position.locate(invalid);
-        translate_command(&mut wire, caller.profile()).map_err(locate)?;
-        let mut command = convert(&wire, &self.now, locate)?;
-        if additions.request_hash.is_some() {
-            command.annotations.get_or_insert_default().request_hash = additions.request_hash;
+        let mut refusal = None;
+        match complete(&mut wire).map_err(locate)? {
+            Completion::Unchanged => {}
+            Completion::Completed(sent) => self.meta.old_retries.note_completed(self.meta.commands.len(), sent),
+            Completion::Refused(invalid) => refusal = Some(locate(invalid)),
         }
-        admit_offsets(&mut command, self.level, &mut self.offsets)?;
-        imply_issuer(&mut command, self.level);
+        let mut command = convert(&wire, &self.now, |invalid| refusal.clone().unwrap_or_else(|| locate(invalid)))?;
+        if let Some(hash) = additions.operation.request_hash {
+            command.annotations.get_or_insert_default().request_hash = Some(hash);
+        }
+        count_offsets(&mut command, &mut self.offsets)?;
         check_principal_name(&command, caller).map_err(locate)?;
-        check_new_currency(&command, caller).map_err(locate)?;
-        check_prices(&command, caller)?;
-        check_id(&wire.id, &command, self.shared_ids).map_err(locate)?;
+        let refusal = refusal
+            .or_else(|| additions.operation.refusal.cloned())
+            .or_else(|| check_id(&wire.id, &command, self.shared_ids, caller).err().map(locate));
         check_link(&command, position, self.is_in_chain).map_err(locate)?;
         self.is_in_chain = command.linked;
         if let Some(owner) = additions.owner {
             command.fence(owner);
         }
-        // A gateway key requires a stored text key at every level.
-        if self.level >= ALL_KEYS_STORED_SINCE || additions.owner.is_some() {
-            store_id_as_key(&mut command, &wire.id);
-        }
+        store_id_as_key(&mut command, &wire.id);
         if additions.is_preview {
             check_previewable(&command).map_err(locate)?;
             command.make_preview();
@@ -328,6 +337,10 @@ impl<'a, N: Fn() -> Option<Timestamp>> BatchBuilder<'a, N> {
             if let Body::CancelSessionAfter(set) = &mut command.body {
                 set.held = additions.holds_lease && set.seconds > 0;
             }
+        }
+        if let Some(refusal) = refusal {
+            disarm(&mut command);
+            self.meta.old_retries.note_refused(command.key(), refusal);
         }
         self.meta.push(wire.id, &command, &mut self.batch, caller);
         Ok(())
@@ -380,14 +393,10 @@ fn convert(
     converted.map_err(|invalid| locate(invalid).into())
 }
 
-/// Removes the time zone offsets that the conversion added to a command if older nodes could not read them, and limits
-/// their total in a request.
+/// Limits the total of the time zone offsets that the conversion adds to the commands of a request.
 #[inline]
-fn admit_offsets(command: &mut Command, level: u32, total: &mut usize) -> Result<(), Invalid> {
+fn count_offsets(command: &mut Command, total: &mut usize) -> Result<(), Invalid> {
     let Some(offsets) = command.body.utc_offsets_mut() else { return Ok(()) };
-    if level < RUNNING_CALENDARS_SINCE {
-        offsets.clear();
-    }
     *total += offsets.len();
     if *total > UTC_OFFSETS_MAX {
         return Err(Invalid::new(
@@ -397,14 +406,6 @@ fn admit_offsets(command: &mut Command, level: u32, total: &mut usize) -> Result
         ));
     }
     Ok(())
-}
-
-/// Gives a request to open an account the meaning that it has at the cluster's level.
-#[inline]
-fn imply_issuer(command: &mut Command, level: u32) {
-    if level < SEPARATE_ISSUERS_SINCE {
-        command.body.imply_issuer();
-    }
 }
 
 /// Returns the number of per-leg amounts in a command.
@@ -417,60 +418,13 @@ fn leg_amounts(wire: &pb::Command) -> usize {
     }
 }
 
-/// Returns the error for valid commands that require a higher feature level than the cluster runs at.
-pub fn level_error(wire: &[pb::Command], caller: &Caller) -> Option<ApiError> {
-    let needed = wire.iter().try_fold(0, |needed: u32, wire| Some(needed.max(command(wire).ok()?.since())))?;
-    let level = caller.access_policy().level;
-    (needed > level).then_some(ApiError::LevelTooLow { needed, level })
-}
-
 /// Refuses an id that could use up another principal's.
 #[inline]
-fn check_id(id: &[u8], command: &Command, shared_ids: SharedIds) -> Result<(), Invalid> {
+fn check_id(id: &[u8], command: &Command, shared_ids: SharedIds, caller: &Caller) -> Result<(), Invalid> {
     if matches!(shared_ids, SharedIds::All) || command.key().scope == Scope::Trading {
         return Ok(());
     }
-    shared_ids.check(id)
-}
-
-/// Refuses a command with a price that its sender may have written at the wrong scale, and an order whose fills it would
-/// misread. A replace and a correction name no market, so the ledger checks those.
-#[inline]
-fn check_prices(command: &Command, caller: &Caller) -> Result<(), ApiError> {
-    if !caller.would_misread_prices() {
-        return Ok(());
-    }
-    let market = match &command.body {
-        Body::NewOrder(it) => it.market,
-        Body::EnterOrder(it) => it.order.market,
-        Body::BuyPurchase(it) => it.order.market,
-        Body::ReportTrade(it) => it.market,
-        Body::SetReferencePrice(it) => it.market,
-        Body::AmendMarket(it) if it.tick.is_some() => it.market,
-        Body::MassQuote(it) if let Some(fine) = it.quoted_markets().find(|id| would_misread(caller, *id)) => fine,
-        _ => return Ok(()),
-    };
-    if would_misread(caller, market) { Err(ApiError::FinePrices(market.0)) } else { Ok(()) }
-}
-
-/// The currencies to which ISO 4217 gives no minor unit.
-const WHOLE_CURRENCIES: [&str; 17] = [
-    "BIF", "CLP", "DJF", "GNF", "ISK", "JPY", "KMF", "KRW", "PYG", "RWF", "UGX", "UYI", "VND", "VUV", "XAF", "XOF",
-    "XPF",
-];
-
-/// Refuses a currency without cents, if `server.strict_currencies` is set. The API cannot distinguish an omitted scale
-/// from 0, and a scale is permanent.
-#[inline]
-fn check_new_currency(command: &Command, caller: &Caller) -> Result<(), Invalid> {
-    let Body::CreateAsset(new) = &command.body else { return Ok(()) };
-    let lacks_cents = new.kind == AssetKind::Currency && new.scale == 0;
-    if !caller.has_strict_currencies() || !lacks_cents || WHOLE_CURRENCIES.contains(&new.code.as_str()) {
-        return Ok(());
-    }
-    let message = "must be above 0 for this currency, such as 2 for cents, because the cluster sets \
-                   \"server.strict_currencies\". Create an asset with only whole units as a security";
-    Err(Invalid::not_allowed("create_asset.scale", message))
+    shared_ids.check(id, caller)
 }
 
 /// Refuses commands that must not enter the log. The ledger checks all other permissions when it applies the command.
@@ -503,7 +457,7 @@ mod tests {
     use counterfoil_proto::v1::command::Body;
 
     #[test]
-    fn offsets_enter_the_log_only_from_level_4_and_are_limited() {
+    fn the_offsets_of_a_request_are_limited() {
         let periods = vec![pb::TradingPeriod { open_minute: 0, close_minute: 60 }];
         let calendar = pb::TradingCalendar {
             zone: "America/Chicago".to_owned(),
@@ -515,13 +469,8 @@ mod tests {
         let wire = pb::Command { id: "hours".into(), linked: false, body: Some(Body::SetTradingHours(Box::new(set))) };
         let mut command = command(&wire).expect("a valid command");
         let mut total = 0;
-        let admitted = (0..1_000).take_while(|_| admit_offsets(&mut command, 4, &mut total).is_ok()).count();
+        let admitted = (0..1_000).take_while(|_| count_offsets(&mut command, &mut total).is_ok()).count();
         assert!((500..700).contains(&admitted), "{admitted}");
-
-        let fingerprint = command.fingerprint();
-        admit_offsets(&mut command, 3, &mut 0).expect("level 3 accepts the command");
-        assert_eq!(command.body.utc_offsets_mut(), Some(&mut Vec::new()));
-        assert_eq!(command.fingerprint(), fingerprint, "a retry after the upgrade is recognised");
     }
 
     #[test]
@@ -549,11 +498,14 @@ mod tests {
         let dangling = pb::Command { linked: true, ..good() };
         assert_eq!(refused(vec![good(), dangling.clone()], 5), ("commands[1].linked".to_owned(), Reason::NotAllowed));
 
-        let Err(ApiError::Invalid(invalid)) = single(Some(dangling), None, &Caller::anonymous(), || None) else {
+        let Err(ApiError::Invalid(invalid)) =
+            single(Some(dangling), OperationTerms::default(), &Caller::anonymous(), || None)
+        else {
             panic!("not refused")
         };
         assert_eq!(invalid.field, "command.linked");
-        let Err(ApiError::Invalid(invalid)) = single(None, None, &Caller::anonymous(), || None) else {
+        let Err(ApiError::Invalid(invalid)) = single(None, OperationTerms::default(), &Caller::anonymous(), || None)
+        else {
             panic!("not refused")
         };
         assert_eq!((invalid.field.as_str(), invalid.reason), ("command", Reason::Missing));

@@ -12,13 +12,12 @@ use crate::auth::audit::with_audit_subject;
 use crate::auth::authenticate::Caller;
 use crate::auth::provider_keys::ProviderKeys;
 use crate::build_info;
-use crate::conditions::mark_unready;
+use crate::conditions::{mark_unready, upgrade_unfinished};
 use crate::counters::{BOUNDS_US, CommandOutcome, SESSION};
 use crate::errors::ApiError;
 use crate::forward::Forwarder;
 use crate::ledger_id::LedgerId;
 use crate::limits::LOG_FILTER_BYTES_MAX;
-use crate::limits::ServerConfig;
 use crate::load::Load;
 use crate::reads::Reads;
 use counterfoil_client::conditions::evaluate;
@@ -79,7 +78,6 @@ enum StorageDetails {
 pub(crate) struct Security {
     /// The credentials for connections from clients, if TLS is enabled.
     pub credentials: Option<Credentials>,
-    pub config: Arc<ServerConfig>,
     pub provider_keys: Option<Arc<ProviderKeys>>,
 }
 
@@ -92,8 +90,8 @@ impl Security {
             approvals: policy.has_approvals,
             single_sign_on: self.provider_keys.is_some(),
             provider_unreachable: self.provider_keys.as_deref().is_some_and(ProviderKeys::is_unreachable),
-            strict_authorization: self.config.strict_authorization,
-            strict_command_ids: self.config.strict_command_ids,
+            strict_authorization: true,
+            strict_command_ids: true,
             certificate_expires_at: expiry.map_or(0, |seconds| seconds.saturating_mul(1_000_000_000)),
             revoked_certificates: self.credentials.as_ref().map_or(0, Credentials::revoked_count) as u64,
             revocations_hash: self.credentials.as_ref().map_or(0, Credentials::revocations_hash),
@@ -154,6 +152,7 @@ impl Cluster {
                 evaluate(status, Some(&backups.unwrap_or_default()), Some(&archive))
             }
         };
+        conditions.extend(self.replica.upgrade_blockers().map(|blockers| upgrade_unfinished(status, &blockers)));
         if let Some(reason) = self.replica.unready() {
             mark_unready(&mut conditions, status.node_id, reason);
         }
@@ -402,7 +401,7 @@ impl Cluster {
         &self,
         request: Request<pb::GetStatusRequest>,
     ) -> Result<Response<pb::GetStatusResponse>, Status> {
-        // The clients check the levels before they send a newer field. The rest of the status is not public.
+        // The levels are public, so that any client can find out which features it may use.
         if Caller::of(&request).is_ok_and(|caller| caller.is_anonymous_tls()) {
             let feature_level = self.replica.principals().access_policy().level;
             let levels =

@@ -4,20 +4,19 @@ use std::sync::Arc;
 
 use futures::{FutureExt as _, StreamExt as _};
 use tokio::sync::Notify;
-use tonic::{Code, Request, Response, Status, Streaming};
+use tonic::{Request, Response, Status, Streaming};
 
 use crate::admission::StreamPermit;
 use crate::auth::authenticate::Caller;
 use crate::cancel_on_disconnect::{SilenceDetector, requesting_field};
 use crate::client_id::ClientId;
-use crate::commands::{Commands, RpcResult, explain_older_leader};
+use crate::commands::{Commands, RpcResult};
 use crate::connection::{Activity, Link};
 use crate::errors::ApiError;
 use crate::field_check::{SessionFieldCheck, check_fields, known};
 use crate::forward::{Client, Forwarder};
 use crate::session::Session;
 use crate::stream::ResponseStream;
-use counterfoil_core::Command;
 use counterfoil_proto::rpc::Incoming;
 use counterfoil_proto::{Encoded, v1 as pb};
 
@@ -28,28 +27,22 @@ impl pb::command_service_server::CommandService for Commands {
     async fn execute(&self, request: Request<Incoming<pb::ExecuteRequest>>) -> RpcResult<pb::ExecuteResponse> {
         let (caller, forwarded) = (Caller::of(&request)?, Forwarder::is_forwarded(&request));
         let time = self.time_left(&request);
-        let message = known(request.into_inner(), &caller, &self.freshness).await?;
+        let message = known(request.into_inner())?;
         self.execute_on_leader(message, &caller, forwarded, time).await
     }
 
     async fn preview(&self, request: Request<Incoming<pb::PreviewRequest>>) -> RpcResult<pb::PreviewResponse> {
         let (caller, forwarded) = (Caller::of(&request)?, Forwarder::is_forwarded(&request));
         let mut retries = self.forwarder.retries(self.time_left(&request));
-        let message = known(request.into_inner(), &caller, &self.freshness).await?;
+        let message = known(request.into_inner())?;
         loop {
             let answer = if forwarded || self.forwarder.leads() {
                 self.preview_here(message.clone(), &caller).await
             } else {
                 check_fields(message.command.as_slice(), &caller, &self.freshness).await?;
                 let call = async |mut client: Client, request| client.preview(request).await;
-                match self.forwarder.call(message.clone(), &caller, retries.left(), call).await {
-                    // An older leader does not have this RPC.
-                    Err(error) if error.code() == Code::Unimplemented => {
-                        let level = caller.access_policy().level;
-                        Err(ApiError::LevelTooLow { needed: Command::PREVIEW_SINCE, level }.into())
-                    }
-                    answer => answer.map(|answer| answer.map(Encoded::from)),
-                }
+                let answer = self.forwarder.call(message.clone(), &caller, retries.left(), call).await;
+                answer.map(|answer| answer.map(Encoded::from))
             };
             match answer {
                 Err(refused) if !forwarded => retries.wait_to_retry(refused).await?,
@@ -61,7 +54,7 @@ impl pb::command_service_server::CommandService for Commands {
     async fn submit(&self, request: Request<Incoming<pb::SubmitRequest>>) -> RpcResult<pb::SubmitResponse> {
         let caller = Caller::of(&request)?;
         let (forwards, mut retries) = (self.forwards(&request), self.forwarder.retries(self.time_left(&request)));
-        let message = known(request.into_inner(), &caller, &self.freshness).await?;
+        let message = known(request.into_inner())?;
         if !forwards {
             // No retry here: it would require a copy of a possibly large batch, and a leadership transfer during the
             // call is rare.
@@ -78,7 +71,6 @@ impl pb::command_service_server::CommandService for Commands {
                     .call(message.clone(), &caller, retries.left(), call)
                     .await
                     .map(|answer| answer.map(Encoded::from))
-                    .map_err(|error| explain_older_leader(error, &message.commands, &caller))
             };
             match answer {
                 Err(refused) => retries.wait_to_retry(refused).await?,

@@ -3,14 +3,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use tonic::{Code, Request, Response, Status};
+use tonic::{Request, Response, Status};
 
 use crate::admission::Deadline;
 use crate::auth::authenticate::{Caller, Permission};
 use crate::auth::freshness::{CatchUp, Freshness};
-use crate::batch::{RequestMeta, batch, level_error, preview, single};
+use crate::batch::{OperationTerms, RequestMeta, batch, preview, single};
 use crate::cancel_on_disconnect::requesting_field;
-use crate::compat::{command_warning, with_warning};
 use crate::errors::ApiError;
 use crate::field_check::check_fields;
 use crate::forward::{Client, Forwarder};
@@ -47,6 +46,7 @@ impl Commands {
         (batch, meta): (Batch, RequestMeta),
         caller: &Caller,
     ) -> RpcResult<M> {
+        self.responses.check_refused(&meta, caller).await?;
         let span = caller.span("commit", batch.len());
         let parts = self.sequencer.submit(batch, None)?.await?;
         drop(span);
@@ -69,22 +69,22 @@ impl Commands {
 
     async fn execute_here(&self, message: pb::ExecuteRequest, caller: &Caller) -> RpcResult<pb::ExecuteResponse> {
         self.admit(message.command.as_slice(), caller).await?;
-        let warning = command_warning(message.command.as_slice(), caller.profile());
-        let response = self.propose(single(message.command, None, caller, || self.sequencer.now())?, caller).await?;
-        Ok(with_warning(response, warning))
+        let command = single(message.command, OperationTerms::default(), caller, || self.sequencer.now())?;
+        self.propose(command, caller).await
     }
 
     /// Executes a command of an operation that runs on this node, which must be the leader.
     pub(crate) async fn execute_for_operation(
         &self,
         command: pb::Command,
-        request_hash: Option<u64>,
+        terms: OperationTerms<'_>,
         lock: Option<&ProductionLock>,
         caller: &Caller,
     ) -> RpcResult<pb::ExecuteResponse> {
         self.admit(std::slice::from_ref(&command), caller).await?;
-        let (batch, meta) = single(Some(command), request_hash, caller, || self.sequencer.now())?;
+        let (batch, meta) = single(Some(command), terms, caller, || self.sequencer.now())?;
         let Some(lock) = lock else { return self.propose((batch, meta), caller).await };
+        self.responses.check_refused(&meta, caller).await?;
         let span = caller.span("commit", batch.len());
         let parts = self.sequencer.execute_locked(batch, lock).await?;
         drop(span);
@@ -99,10 +99,7 @@ impl Commands {
     ) -> RpcResult<pb::ExecuteResponse> {
         check_fields(message.command.as_slice(), caller, &self.freshness).await?;
         let call = async |mut client: Client, request| client.execute(request).await;
-        match self.forwarder.call(message.clone(), caller, time, call).await {
-            Ok(response) => Ok(response.map(Encoded::from)),
-            Err(error) => Err(explain_older_leader(error, message.command.as_slice(), caller)),
-        }
+        Ok(self.forwarder.call(message.clone(), caller, time, call).await?.map(Encoded::from))
     }
 
     /// Executes a command on the leader within `time`. A request that was already forwarded is not forwarded again.
@@ -137,9 +134,7 @@ impl Commands {
         caller: &Caller,
     ) -> RpcResult<pb::PreviewResponse> {
         self.admit(message.command.as_slice(), caller).await?;
-        let warning = command_warning(message.command.as_slice(), caller.profile());
-        let response = self.propose(preview(message.command, caller, || self.sequencer.now())?, caller).await?;
-        Ok(with_warning(response, warning))
+        self.propose(preview(message.command, caller, || self.sequencer.now())?, caller).await
     }
 
     pub(crate) async fn submit_here(
@@ -148,9 +143,8 @@ impl Commands {
         caller: &Caller,
     ) -> RpcResult<pb::SubmitResponse> {
         self.admit(&message.commands, caller).await?;
-        let warning = command_warning(&message.commands, caller.profile());
         let commands = batch(message.commands, self.config.batch_commands_max, caller, || self.sequencer.now())?;
-        Ok(with_warning(self.propose(commands, caller).await?, warning))
+        self.propose(commands, caller).await
     }
 
     /// Returns whether to forward this request: this node is not the leader, and the request was not already forwarded.
@@ -164,16 +158,6 @@ impl Commands {
     }
 }
 
-/// Replaces a leader's validation error if the commands are valid but too new for the cluster. During a rolling
-/// upgrade, an older leader does not know them, and reports a missing body or a malformed id.
-pub(crate) fn explain_older_leader(error: Status, commands: &[pb::Command], caller: &Caller) -> Status {
-    if error.code() == Code::InvalidArgument {
-        level_error(commands, caller).map_or(error, Status::from)
-    } else {
-        error
-    }
-}
-
 fn enables_access_control(command: &pb::Command) -> bool {
     matches!(command.body, Some(pb::command::Body::SetAccess(pb::SetAccess { enabled: true })))
 }
@@ -184,22 +168,4 @@ fn check_no_cancel_on_disconnect(commands: &[pb::Command]) -> Result<(), ApiErro
         return Err(Invalid::not_allowed(field, "is allowed only in a session").into());
     }
     Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_older_leaders_validation_error_becomes_a_level_error_only_for_valid_commands() {
-        let code_for = |id: &'static [u8], error| {
-            let body = pb::command::Body::MassCancel(pb::MassCancel { account_id: 1, ..Default::default() });
-            let command = pb::Command { id: id.into(), linked: false, body: Some(body) };
-            explain_older_leader(Status::new(error, ""), &[command], &Caller::anonymous()).code()
-        };
-        assert_eq!(code_for(b"text key", Code::InvalidArgument), Code::FailedPrecondition);
-        assert_eq!(code_for(b"text key", Code::Unavailable), Code::Unavailable);
-        assert_eq!(code_for(b"\xff", Code::InvalidArgument), Code::InvalidArgument);
-        assert_eq!(code_for(&[7; 16], Code::InvalidArgument), Code::InvalidArgument);
-    }
 }

@@ -1,10 +1,18 @@
 //! The list of a node's current conditions, which `GetStatus` and the metrics report.
 //!
-//! The rules are in the client crate, because the tools apply them to nodes that are too old to report conditions.
+//! The client crate has the kinds, and the rules that depend only on a node's status. This module adds those that
+//! only the replica knows.
 
 use counterfoil_client::conditions::{CLUSTER, ConditionKind};
 use counterfoil_proto::v1 as pb;
-use counterfoil_replication::{NodeId, NotReadyReason};
+use counterfoil_replication::{NodeId, NotReadyReason, UpgradeBlockers};
+
+/// Returns the condition of a cluster whose members keep it below the feature level that this node supports.
+pub(crate) fn upgrade_unfinished(status: &pb::GetStatusResponse, blockers: &UpgradeBlockers) -> pb::HealthCondition {
+    let pb::GetStatusResponse { feature_level, feature_level_known, .. } = status;
+    let cause = format!("the feature level cannot rise from {feature_level} to {feature_level_known}: {blockers}");
+    ConditionKind::UPGRADE_UNFINISHED.of(CLUSTER, cause)
+}
 
 /// Marks the condition that makes the node unready, and adds it if the node's status does not show it.
 pub(crate) fn mark_unready(conditions: &mut Vec<pb::HealthCondition>, me: NodeId, reason: NotReadyReason) {

@@ -12,7 +12,6 @@ use std::collections::HashMap;
 use tonic::{Code, Status, TimeoutExpired};
 use tonic_types::{ErrorDetails, StatusExt};
 
-use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_core::types::Sequence;
 use counterfoil_proto::convert::Invalid;
 use counterfoil_proto::v1 as pb;
@@ -120,43 +119,20 @@ pub enum ApiError {
     /// node.
     #[error("this node may not have the latest roles and tokens, so it cannot confirm this denial: {0}")]
     AccessUnconfirmed(String),
-    /// The cluster's feature level is too low for the command.
+    /// The cluster's feature level is too low for a command, a field or the caller's API level.
     #[error(
-        "the command requires feature level {needed}, but the cluster is at level {level}: run `ctl cluster upgrade`"
+        "the request requires feature level {needed}, but the cluster is at level {level}: upgrade every node. \
+         `ctl cluster upgrade` shows what holds the level back"
     )]
     LevelTooLow {
-        /// The level that the command requires.
+        /// The level that the request requires.
         needed: u32,
         /// The cluster's current level.
         level: u32,
     },
-    /// The caller declares an API level above the cluster's feature level.
-    #[error(
-        "the request declares API level {declared}, but the cluster is at feature level {level}: upgrade every node \
-         and run `ctl cluster upgrade`, or declare a lower level"
-    )]
-    ApiLevelTooHigh {
-        /// The caller's API level.
-        declared: u32,
-        /// The cluster's current level.
-        level: u32,
-    },
-    /// The caller declares the API level of a later version.
-    #[error(
-        "the request declares API level {declared}, but this node knows only the levels up to {LEVEL_NEWEST}: upgrade \
-         the cluster, or declare a lower level"
-    )]
-    ApiLevelUnknown {
-        /// The caller's API level.
-        declared: u32,
-    },
-    /// The request or its response has a price of this market, which the caller would misread.
-    #[error(
-        "the prices of market {0} have more decimal places than its quote asset, and the client has not declared that it \
-         applies the market's price_decimals: upgrade the client, or send the header \"counterfoil-fine-prices: 1\" \
-         (with `ctl --output json`, add --fine-prices)"
-    )]
-    FinePrices(u32),
+    /// The cluster's feature level is below the lowest one that this node serves, until a leader raises it. Retry.
+    #[error("the cluster does not serve requests until a leader has raised its feature level; retry shortly")]
+    BelowFloor,
     /// The client reads a stream too slowly.
     #[error("the client reads the stream too slowly; resume from sequence {resume_from}")]
     SlowReader {
@@ -239,6 +215,7 @@ impl ApiError {
         match self {
             Self::Invalid(_) | Self::Undecodable(_) | Self::MessageTooLarge(_) => Code::InvalidArgument,
             Self::NotLeader { .. }
+            | Self::BelowFloor
             | Self::NoMajority
             | Self::LeaderUnreachable(_)
             | Self::ShuttingDown
@@ -256,9 +233,6 @@ impl ApiError {
             | Self::NotInSync(_)
             | Self::BackupRefused(_)
             | Self::LevelTooLow { .. }
-            | Self::ApiLevelTooHigh { .. }
-            | Self::ApiLevelUnknown { .. }
-            | Self::FinePrices(_)
             | Self::HistoryLost(_)
             | Self::ResultsLost { .. }
             | Self::TimelineDiverged { .. }
@@ -276,7 +250,8 @@ impl ApiError {
             Self::Invalid(invalid) => invalid.reason.as_str(),
             Self::Undecodable(_) => "UNDECODABLE",
             Self::MessageTooLarge(_) => "MESSAGE_TOO_LARGE",
-            Self::NotLeader { .. } => "NOT_LEADER",
+            // To a client, this is a cluster without a leader that serves.
+            Self::NotLeader { .. } | Self::BelowFloor => "NOT_LEADER",
             Self::NoMajority => "NO_MAJORITY",
             Self::LeaderUnreachable(_) => "LEADER_UNREACHABLE",
             Self::ShuttingDown => "SHUTTING_DOWN",
@@ -291,8 +266,7 @@ impl ApiError {
             Self::RightMissing { .. } => "RIGHT_MISSING",
             Self::Suspended(_) => "SUSPENDED",
             Self::AccessUnconfirmed(_) => "ACCESS_UNCONFIRMED",
-            Self::LevelTooLow { .. } | Self::ApiLevelTooHigh { .. } | Self::ApiLevelUnknown { .. } => "LEVEL_TOO_LOW",
-            Self::FinePrices(_) => "FINE_PRICES",
+            Self::LevelTooLow { .. } => "LEVEL_TOO_LOW",
             Self::NotAllowed(_) => "NOT_ALLOWED",
             Self::SlowReader { .. } => "SLOW_READER",
             Self::NoCandidate => "NO_CANDIDATE",
@@ -417,6 +391,7 @@ impl From<ReadError> for ApiError {
     fn from(error: ReadError) -> Self {
         match error {
             ReadError::NoLeader => Self::NotLeader { leader: None },
+            ReadError::BelowFloor => Self::BelowFloor,
             ReadError::TimedOut => Self::DeadlineExceeded,
             ReadError::Overloaded => Self::Overloaded("concurrent reads"),
             ReadError::ShuttingDown => Self::ShuttingDown,

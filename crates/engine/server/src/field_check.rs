@@ -1,4 +1,4 @@
-//! Refuses commands that would be executed without one of their fields.
+//! Refuses requests that would be served without one of their fields.
 //!
 //! Protobuf decoders skip unknown fields, so a trailing stop could become a plain market order. This node would skip the
 //! fields of a newer client. During a rolling upgrade, an older leader would skip the fields that this node forwards.
@@ -10,17 +10,14 @@ use futures::{Stream, StreamExt as _};
 use prost::Message as _;
 use tonic::{Code, Request};
 
-use crate::auth::authenticate::{Caller, Permission};
-use crate::auth::freshness::{CatchUp, Freshness};
+use crate::auth::authenticate::Caller;
+use crate::auth::freshness::Freshness;
 use crate::errors::{ApiError, session_error};
 use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::rpc::{Incoming, UnknownField};
 use counterfoil_proto::shape::Shaped as _;
 use counterfoil_proto::v1 as pb;
-
-/// The first level that refuses unknown fields. Programs written for earlier levels may rely on their being skipped.
-const UNKNOWN_REFUSED_SINCE: u32 = 4;
 
 impl From<UnknownField> for ApiError {
     fn from(UnknownField(path): UnknownField) -> Self {
@@ -29,15 +26,7 @@ impl From<UnknownField> for ApiError {
     }
 }
 
-/// Refuses an unknown field if `level` requires it.
-///
-/// # Errors
-/// Returns an error that names the field.
-pub fn refuse_unknown(field: UnknownField, level: u32) -> Result<(), ApiError> {
-    if level >= UNKNOWN_REFUSED_SINCE { Err(field.into()) } else { Ok(()) }
-}
-
-/// Refuses an unknown field at every level, for an RPC that no earlier release had.
+/// Refuses a request that has an unknown field.
 ///
 /// # Errors
 /// Returns an error that names the field.
@@ -45,28 +34,21 @@ pub fn refuse_unknown_in<R>(request: &Request<R>) -> Result<(), ApiError> {
     request.extensions().get::<UnknownField>().map_or(Ok(()), |field| Err(field.clone().into()))
 }
 
-/// Returns the request, unless [`refuse_unknown`] refuses one of its fields at the cluster's level.
+/// Returns the request, unless it has an unknown field.
 ///
 /// # Errors
-/// Returns that refusal, or the error of [`Freshness::authorize`] if the node cannot tell the level.
-pub async fn known<R>(incoming: Incoming<R>, caller: &Caller, freshness: &Freshness) -> Result<R, ApiError> {
-    if let Some(field) = incoming.unknown_field {
-        refuse_unknown(field, Box::pin(level_for(UNKNOWN_REFUSED_SINCE, caller, freshness)).await?)?;
-    }
-    Ok(incoming.request)
+/// Returns an error that names the field.
+pub fn known<R>(incoming: Incoming<R>) -> Result<R, ApiError> {
+    incoming.unknown_field.map_or(Ok(incoming.request), |field| Err(field.into()))
 }
 
 /// Checks that every possible leader knows all fields of the commands.
 ///
 /// # Errors
-/// Returns [`ApiError::LevelTooLow`] if not, or the error of [`Freshness::authorize`] if the node cannot tell.
+/// Returns [`ApiError::LevelTooLow`] if not, or a retryable error if the node cannot tell.
 pub async fn check_fields(commands: &[pb::Command], caller: &Caller, freshness: &Freshness) -> Result<(), ApiError> {
-    let mut level = caller.access_policy().level;
-    while let Some(needed) = level_above(level, commands) {
-        level = level_for(needed, caller, freshness).await?;
-        if level < needed {
-            return Err(ApiError::LevelTooLow { needed, level });
-        }
+    while let Some(needed) = level_above(caller.access_policy().level, commands) {
+        freshness.confirm_level(caller, needed).await?;
     }
     Ok(())
 }
@@ -79,21 +61,12 @@ fn level_above(level: u32, commands: &[pb::Command]) -> Option<u32> {
     commands.iter().find_map(|command| pb::Command::SHAPE.first_unsupported(&command.encode_to_vec(), level)?.since)
 }
 
-/// Returns the cluster's level. A level below `needed` is confirmed first, because it may have been raised in an entry
-/// that this node has not applied.
-async fn level_for(needed: u32, caller: &Caller, freshness: &Freshness) -> Result<u32, ApiError> {
-    if caller.access_policy().level < needed {
-        freshness.authorize(CatchUp::Always, caller, Permission::AnyRole).await?;
-    }
-    Ok(caller.access_policy().level)
-}
-
 async fn forwardable(
     incoming: Incoming<pb::SessionRequest>,
     caller: &Caller,
     freshness: &Freshness,
 ) -> Result<pb::SessionRequest, ApiError> {
-    let request = known(incoming, caller, freshness).await?;
+    let request = known(incoming)?;
     check_fields(&request.commands, caller, freshness).await?;
     Ok(request)
 }

@@ -13,7 +13,7 @@ use tokio::sync::{Semaphore, watch};
 use tokio::time::{Instant, sleep, timeout};
 use tonic::metadata::AsciiMetadataValue;
 use tonic::transport::{Channel, Endpoint};
-use tonic::{Code, Request, Response, Status};
+use tonic::{Request, Response, Status};
 use tonic_types::StatusExt as _;
 
 use crate::admission::Deadline;
@@ -22,6 +22,7 @@ use crate::auth::authenticate::Caller;
 use crate::client_id::ClientId;
 use crate::connection::Link;
 use crate::errors::{ApiError, is_deadline, not_leader};
+use crate::field_check::refuse_unknown_in;
 use crate::ledger_id::LedgerId;
 use crate::limits::ServerConfig;
 use crate::metadata::{CALLER_ADDRESS_METADATA, CLUSTER_METADATA, FORWARDED_METADATA, LEDGER_METADATA};
@@ -34,9 +35,6 @@ use counterfoil_store::identity::ClusterId;
 
 /// The metadata key of the node whose status is requested.
 const NODE_METADATA: &str = "counterfoil-node-id";
-
-/// The feature level from which every leader audits forwarded administration.
-const LEADER_AUDITS_SINCE: u32 = 4;
 
 /// The pause before a retry. A leadership change ends it early.
 const RETRY_PAUSE: Duration = Duration::from_millis(20);
@@ -103,7 +101,7 @@ impl Forwarder {
         self.forward(message, caller, deadline, None, |channel, request| call(self.client(channel), request)).await
     }
 
-    /// Like [`Self::call`], for any unary RPC. Returns `None` if the leader is too old to have the RPC.
+    /// Like [`Self::call`], for any unary RPC.
     ///
     /// # Errors
     /// Same as [`Self::call`].
@@ -113,7 +111,7 @@ impl Forwarder {
         message: Bytes,
         caller: &Caller,
         deadline: Duration,
-    ) -> Result<Option<Bytes>, Status> {
+    ) -> Result<Bytes, Status> {
         self.forward_encoded(path, message, caller, deadline, None).await
     }
 
@@ -127,6 +125,7 @@ impl Forwarder {
         request: &Request<Q>,
         run: impl Fn() -> F,
     ) -> Result<Q::Response, Status> {
+        refuse_unknown_in(request)?;
         if Self::is_forwarded(request) {
             return Ok(run().await?);
         }
@@ -134,7 +133,6 @@ impl Forwarder {
         let identity = request.extensions().get::<Link>().and_then(|link| link.peer.identity());
         let address = identity.map_or("", |identity| identity.address.as_str());
         let audited = request.extensions().get::<AuditedByLeader>();
-        let audited = audited.filter(|_| caller.access_policy().level >= LEADER_AUDITS_SINCE);
         let mut retries = self.retries(Deadline::of(request).map_or(self.config.call_timeout, Deadline::left));
         loop {
             let has_other_leader = self.leadership.borrow().leader.as_ref().is_some_and(|(id, _)| *id != self.me);
@@ -142,8 +140,7 @@ impl Forwarder {
                 let message = request.get_ref().to_bytes();
                 let response = self.forward_encoded(Q::PATH, message, &caller, retries.left(), Some(address)).await;
                 audited.filter(|_| response.is_ok()).inspect(|audited| audited.set());
-                let too_old = || Status::unimplemented(format!("the leader has no method {}", Q::PATH));
-                response.and_then(|response| Q::Response::from_bytes(response.ok_or_else(too_old)?))
+                response.and_then(Q::Response::from_bytes)
             } else {
                 run().await.map_err(Status::from)
             };
@@ -187,15 +184,10 @@ impl Forwarder {
         caller: &Caller,
         deadline: Duration,
         administered_from: Option<&str>,
-    ) -> Result<Option<Bytes>, Status> {
+    ) -> Result<Bytes, Status> {
         let bytes_max = self.config.response_bytes_max;
-        let call = |channel, request| async move {
-            match rpc::call(channel, path, request, bytes_max).await {
-                Err(status) if status.code() == Code::Unimplemented => Ok(None),
-                response => Ok(Some(response?.into_inner())),
-            }
-        };
-        self.forward(message, caller, deadline, administered_from, call).await
+        let call = |channel, request| rpc::call(channel, path, request, bytes_max);
+        self.forward(message, caller, deadline, administered_from, call).await.map(Response::into_inner)
     }
 
     /// Makes a call, which fails when the leader changes. `administered_from` is the caller's address, if the call is

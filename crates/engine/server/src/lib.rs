@@ -3,12 +3,13 @@
 //! Every request passes [`admission`] control and [`auth`], and [`counterfoil_proto::convert`] validates and converts
 //! it. It then follows one of three paths:
 //!
-//! - Commands (`command_service`, `commands`, `session`) are checked in `batch` and go through the [`sequencer`] into the
-//!   log. `results` builds their responses. A follower sends them to the leader (`forward`).
+//! - Commands (`command_service`, `commands`, `session`) get their `safe_defaults`, are checked in `batch` and go through
+//!   the [`sequencer`] into the log. `results` builds their responses, and `old_retries` recognises the retries of
+//!   commands from earlier releases. A follower sends commands to the leader (`forward`).
 //! - Queries (`query`, `market`) read the live state (`reads`) and the journal and index (`history`).
 //! - Streams (`watch`, `market`) are projections of the journal (`feed`).
 //!
-//! `operations` combines queries and commands on behalf of a caller. [`compat`] serves programs for earlier releases.
+//! `operations` combines queries and commands on behalf of a caller.
 //!
 //! `access_service`, `cluster`, `archive`, `backup` and `health` implement the operational services. [`errors`] maps every
 //! error to a gRPC status, and [`limits`] defines every bound. [`metrics`] and [`trace`] provide telemetry.
@@ -19,6 +20,7 @@
 mod access_service;
 pub mod admission;
 mod ancestry;
+mod api_level;
 mod archive;
 mod audit_task;
 pub mod auth;
@@ -32,7 +34,6 @@ mod client_id;
 pub mod cluster;
 mod command_service;
 mod commands;
-pub mod compat;
 mod conditions;
 pub mod connection;
 pub mod convert;
@@ -56,6 +57,7 @@ mod market;
 mod metadata;
 mod methods;
 pub mod metrics;
+mod old_retries;
 mod operations;
 mod paging;
 mod pool;
@@ -65,6 +67,7 @@ mod query;
 mod reads;
 mod reflection;
 mod results;
+mod safe_defaults;
 pub mod sequencer;
 mod session;
 mod shortcut;
@@ -83,6 +86,7 @@ pub use cluster::ChangeLogFilter;
 pub use forward::mark as mark_forwarded;
 pub use history::ColdPool;
 pub use limits::ServerConfig;
+pub use safe_defaults::complete_command;
 
 use std::future::Future;
 use std::sync::Arc;
@@ -320,7 +324,7 @@ impl Service {
             reads.clone(),
             Monitors { load: load.clone(), archive: archive.clone(), backups: backup_manager.clone(), log_filter },
             commands.forwarder.clone(),
-            Security { credentials: client_credentials, config: config.clone(), provider_keys: provider_keys.clone() },
+            Security { credentials: client_credentials, provider_keys: provider_keys.clone() },
         );
         let backups = Backups::new(backup_manager, commands.forwarder.clone());
         // Commands use tonic's own server, because a session streams its requests.
@@ -348,9 +352,6 @@ impl Service {
             principals: replica.principals(),
             tickets: Tickets::new(replica.principals(), node_credentials, provider.clone()),
             provider,
-            is_strict: config.strict_authorization,
-            has_strict_command_ids: config.strict_command_ids,
-            has_strict_currencies: config.strict_currencies,
             anonymous_principal: config.anonymous_principal,
         };
         let access = AccessLayer::new(AccessParts {

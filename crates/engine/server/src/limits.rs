@@ -24,12 +24,6 @@ pub struct ServerConfig {
     pub streams_max: usize,
     /// The timeout of a unary call. The client's deadline applies if it is shorter.
     pub call_timeout: Duration,
-    /// Whether every `Authorization` header that is not a token of this cluster is refused, instead of ignored.
-    pub strict_authorization: bool,
-    /// Whether a principal without a role over everything may use only its own command ids.
-    pub strict_command_ids: bool,
-    /// Whether a new currency requires decimal places, unless ISO 4217 gives it none.
-    pub strict_currencies: bool,
     /// The principal as which a caller without a credential reads market data.
     pub anonymous_principal: Option<counterfoil_core::types::PrincipalName>,
     /// How long a read waits for the node to apply the requested sequence.
@@ -122,9 +116,6 @@ impl ServerConfig {
 impl Default for ServerConfig {
     fn default() -> Self {
         Self {
-            strict_authorization: false,
-            strict_command_ids: false,
-            strict_currencies: false,
             anonymous_principal: None,
             request_bytes_max: 4 << 20,
             response_bytes_max: 64 << 20,

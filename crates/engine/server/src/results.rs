@@ -5,8 +5,6 @@
 //! order ended does not show the order's final state. That state is taken from the order's last event, which never
 //! changes. It is omitted if that event is archived and cannot be read in time, so that the result of a new command
 //! never depends on the archive.
-//!
-//! Below feature level 4, a record cannot hold the details of a rejection, so only the first response has them.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -20,13 +18,14 @@ use crate::endings::EndedOrders;
 use crate::errors::ApiError;
 use crate::history::{EventReader, History, HistoryReader};
 use crate::limits::ARCHIVE_RESULT_TIMEOUT;
+use crate::old_retries::OldForm;
 use crate::query::ending;
 use crate::reads::Reads;
 use crate::sequencer::Part;
 use counterfoil_core::command::OrderRef;
 use counterfoil_core::event::{Origin, Outcome};
 use counterfoil_core::reply::{OrderSummary, Summary};
-use counterfoil_core::types::{AccountId, PlantId, Sequence};
+use counterfoil_core::types::{AccountId, PlantId, PrincipalId, Sequence, Timestamp};
 use counterfoil_core::{Effects, Ledger, Rejection};
 use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::convert::result::{ResultWriter, WithResults, result};
@@ -52,6 +51,17 @@ impl ResponseBuilder {
         Self { history, reads, recent, request_counters }
     }
 
+    /// Checks the commands of a request that are valid only as [retries](crate::old_retries). Call it before they are queued.
+    ///
+    /// # Errors
+    /// Returns the error of the first such command that is new.
+    pub async fn check_refused(&self, meta: &RequestMeta, caller: &Caller) -> Result<(), ApiError> {
+        if !meta.old_retries.has_refused() {
+            return Ok(());
+        }
+        Box::pin(meta.old_retries.check_refused(&self.reads, &self.history, caller)).await
+    }
+
     /// Builds the response to a request: the fields of `head`, plus the result of each command.
     ///
     /// # Errors
@@ -65,7 +75,7 @@ impl ResponseBuilder {
     ) -> Result<Encoded<M>, ApiError> {
         let needs_redaction = caller.needs_redaction();
         let explain = |error| name_lost_results(error, parts.iter().flat_map(outcomes));
-        let own = self.with_original_results(parts, &meta).await.map_err(explain)?;
+        let own = self.with_original_results(parts, &meta, caller).await.map_err(explain)?;
         let parts = own.as_deref().unwrap_or(parts);
         let past = past_sequences(parts);
         // Boxing keeps the rare reads of the history out of the future that every request allocates and copies.
@@ -87,11 +97,6 @@ impl ResponseBuilder {
                 let (command_index, CommandMeta { id, kind }) = commands.next().unwrap_or_default();
                 let order = ended.next_if(|(late, _)| *late == command_index).and_then(|(_, order)| order);
                 let mut add = |mut summary: Summary, duplicate| {
-                    if summary.rejection.is_some()
-                        && let Some(figures) = effects.unrecorded_figures(summary.sequence)
-                    {
-                        summary.figures = figures.into();
-                    }
                     let refused = summary.rejection.map_or(CommandOutcome::Accepted, CommandOutcome::Rejected);
                     run.add(kind, if duplicate { CommandOutcome::Duplicate } else { refused });
                     usage.legs += summary.leg_amounts.len().saturating_sub(1);
@@ -157,39 +162,68 @@ impl ResponseBuilder {
         Ok(all.map(|(part, outcome)| is_rejected(&part.applied.effects, outcome)).collect())
     }
 
-    /// Returns a copy of `parts` in which `IdReused` becomes `Duplicate` for each command that is a retry by its
-    /// original sender. Returns `None` if there is no `IdReused` outcome, or if the caller has no principal id.
+    /// Returns a copy of `parts` in which `IdReused` becomes `Duplicate` for each retry that the ledger could not
+    /// recognise, or `None` if there can be no such retry. The original record shows two kinds of them:
     ///
-    /// At feature level 2, the ledger reports a used id as `IdReused` to any sender that is not currently permitted to
-    /// send the command, even to the original sender. The original record identifies that sender. The original sender
-    /// must get the original result, whether that was a rejection or a success from before the permission was revoked.
-    /// The ledger also reports `IdReused` if it cannot check the permission because the transaction or trade is archived.
-    async fn with_original_results(&self, parts: &[Part], meta: &RequestMeta) -> Result<Option<Vec<Part>>, ApiError> {
-        let positions = parts
-            .iter()
-            .enumerate()
-            .flat_map(|(at, part)| (0..part.count).map(move |command_index| (at, command_index)));
-        let mut taken = Vec::new();
-        for (&fingerprint, (at, command_index)) in meta.fingerprints.iter().zip(positions) {
-            if let Outcome::IdReused { sequence: sequence @ Sequence(1..) } = outcomes(&parts[at])[command_index] {
-                taken.push((sequence, fingerprint, at, command_index));
-            }
+    /// - A retry by the original sender, whose permission the ledger cannot check because the transaction or trade is
+    ///   archived.
+    /// - The retry of a command that an earlier release logged in an [old form](crate::old_retries).
+    async fn with_original_results(
+        &self,
+        parts: &[Part],
+        meta: &RequestMeta,
+        caller: &Caller,
+    ) -> Result<Option<Vec<Part>>, ApiError> {
+        if meta.fingerprints.is_empty() && !meta.old_retries.has_completed() {
+            return Ok(None);
         }
-        taken.sort_unstable();
-        let Some(&(last, ..)) = taken.last() else { return Ok(None) };
-        self.reads.reach(last).await?;
-        let (by, mut parts) = (meta.by, parts.to_vec());
-        let read = move |reading: &HistoryReader| {
-            let mut events = EventReader::new(reading);
-            for (sequence, fingerprint, at, command_index) in taken {
-                let is_own = |first: Origin| first.by == by && first.fingerprint == fingerprint;
-                if events.record(sequence)?.view().origin.is_some_and(is_own) {
-                    let Part { applied, first, .. } = &mut parts[at];
-                    Arc::make_mut(&mut applied.effects).outcomes[*first + command_index] =
-                        Outcome::Duplicate { sequence };
+        let all = parts.iter().enumerate().flat_map(|(at, part)| (0..part.count).map(move |offset| (at, offset)));
+        let mut reused = Vec::new();
+        for (index, (part, offset)) in all.enumerate() {
+            if let Outcome::IdReused { sequence: first @ Sequence(1..) } = outcomes(&parts[part])[offset] {
+                let (fingerprint, old_form) = (meta.fingerprints.get(index).copied(), meta.old_retries.old_form(index));
+                if fingerprint.is_some() || old_form.is_some() {
+                    reused.push(ReusedId { first, part, offset, fingerprint, old_form, is_waiting: false });
                 }
             }
-            Ok(Some(parts))
+        }
+        if reused.is_empty() {
+            return Ok(None);
+        }
+        Box::pin(self.find_retries(parts.to_vec(), reused, meta.by, caller.principals().now())).await.map(Some)
+    }
+
+    async fn find_retries(
+        &self,
+        mut parts: Vec<Part>,
+        mut reused: Vec<ReusedId>,
+        by: PrincipalId,
+        now: Timestamp,
+    ) -> Result<Vec<Part>, ApiError> {
+        reused.sort_unstable_by_key(|it| it.first);
+        let last = reused.last().map_or(Sequence(0), |it| it.first);
+        let inspect = move |ledger: &Ledger| {
+            for it in &mut reused {
+                it.old_form = it.old_form.filter(|_| OldForm::may_be_at(ledger, it.first));
+                it.is_waiting = ledger.is_request_waiting(it.first, now);
+            }
+            reused
+        };
+        let reused = self.reads.inspect(Consistency::AtLeast(last), inspect).await?.value;
+        let read = move |reading: &HistoryReader| {
+            let mut events = EventReader::new(reading);
+            for ReusedId { first, part, offset, fingerprint, old_form, is_waiting } in reused {
+                let is_retry = |origin: Origin| {
+                    (origin.by == by && Some(origin.fingerprint) == fingerprint)
+                        || old_form.is_some_and(|form| form.made(origin, is_waiting))
+                };
+                if events.record(first)?.view().origin.is_some_and(is_retry) {
+                    let part = &mut parts[part];
+                    Arc::make_mut(&mut part.applied.effects).outcomes[part.first + offset] =
+                        Outcome::Duplicate { sequence: first };
+                }
+            }
+            Ok(parts)
         };
         self.history.read_within(ARCHIVE_RESULT_TIMEOUT, read).await
     }
@@ -278,6 +312,21 @@ fn preview_result(given: &[u8], mut summary: Summary, caller: &Caller) -> pb::Co
         result(given, &summary, false)
     };
     pb::CommandResult { position: None, ..result }
+}
+
+/// A command whose id the ledger has reported as reused.
+#[derive(Debug, Clone, Copy)]
+struct ReusedId {
+    /// The record that has used the id.
+    first: Sequence,
+    /// The index of the part with the command's outcome, and the command's offset in that part.
+    part: usize,
+    offset: usize,
+    /// The command's fingerprint, if the caller has a principal id.
+    fingerprint: Option<u64>,
+    old_form: Option<OldForm>,
+    /// Whether the record is that of a request that waits for approval.
+    is_waiting: bool,
 }
 
 /// A command that was rejected because its order was no longer open.

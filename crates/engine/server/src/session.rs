@@ -25,7 +25,6 @@ use crate::client_id::ClientId;
 use crate::commands::Commands;
 use crate::connection::Activity;
 use crate::errors::{ApiError, of_transport, session_error};
-use crate::field_check::refuse_unknown;
 use crate::limits::{QUOTA_PAUSE, QUOTA_PAUSE_MAX, ServerConfig};
 use crate::sequencer::{Batch, Lane, Part, PendingOutcome, RequestOutcome};
 use crate::trace::OpenSpan;
@@ -65,6 +64,8 @@ pub struct Session {
     queued: VecDeque<QueuedBatch>,
     /// A request that is waiting for room, or for [delayed requests](Self::must_wait).
     held: Option<Incoming<pb::SessionRequest>>,
+    /// A request whose commands may be valid only as retries. No later request is read until it has been checked.
+    unchecked: Option<Box<ValidRequest>>,
     /// The number of `entries` that were refused because of a limit.
     refused: usize,
     /// Set once a request was refused because of a limit, after which no later request is executed. This is separate
@@ -91,6 +92,16 @@ struct Entry {
     refused: bool,
     /// The request's span, if it is traced.
     span: Option<OpenSpan>,
+}
+
+/// A request that has passed validation.
+#[derive(Debug)]
+struct ValidRequest {
+    number: u64,
+    span: Option<OpenSpan>,
+    batch: Batch,
+    meta: RequestMeta,
+    changes: Changes,
 }
 
 /// The coalesced commands of the latest requests, not yet queued.
@@ -129,6 +140,7 @@ impl Session {
             timers: CancelTimers::new(activity, client),
             queued: VecDeque::new(),
             held: None,
+            unchecked: None,
             refused: 0,
             is_closed: false,
             paused_until: None,
@@ -148,6 +160,10 @@ impl Session {
 
     async fn next(&mut self) -> Option<Result<Encoded<pb::SessionResponse>, Status>> {
         loop {
+            if let Some(request) = self.unchecked.take() {
+                // Boxed to keep the session's future small.
+                Box::pin(self.check_refused(*request)).await;
+            }
             let is_paused = self.paused_until.is_some();
             if let Some(Entry { number, meta, timers, answer: Some(mut answer), refused, span }) =
                 self.entries.pop_front_if(|entry| entry.answer.is_some() && !(entry.refused && is_paused))
@@ -211,7 +227,7 @@ impl Session {
 
     /// Returns whether the session should read another request.
     fn reads(&self) -> bool {
-        !self.drained && self.held.is_none()
+        !self.drained && self.held.is_none() && self.unchecked.is_none()
     }
 
     /// Returns whether a request with timer commands must wait, because earlier requests are waiting for the archive.
@@ -281,33 +297,66 @@ impl Session {
         let commands_max = self.commands.config.batch_commands_max;
         let validated = self.caller.check_token().and_then(|()| {
             if let Some(field) = unknown_field {
-                refuse_unknown(field, self.caller.access_policy().level)?;
+                return Err(field.into());
             }
-            let changes = self.timers.prepare(&mut request.commands, || self.caller.access_policy().level)?;
+            let changes = self.timers.prepare(&mut request.commands)?;
             let now = || self.commands.sequencer.now();
             let owner = FromWire::from_wire(&request.gateway_owner, "gateway_owner")?;
             let terms = SessionTerms { leases: &changes.leases, holds_leases: false, owner };
             Ok((session_batch(request.commands, terms, commands_max, &self.caller, now)?, changes))
         });
-        let (meta, timers, answer) = match validated {
-            Ok(((batch, meta), Changes { timers, grants, releases, .. })) => {
-                self.timers.note(&timers);
-                self.queue_own(grants);
-                self.coalesced.batch.append(batch);
-                self.coalesced.requests += 1;
-                self.queue_own(releases);
-                (meta, timers, None)
+        match validated {
+            Ok(((batch, meta), changes)) => {
+                let request = ValidRequest { number, span, batch, meta, changes };
+                if request.meta.old_retries.has_refused() {
+                    self.unchecked = Some(Box::new(request));
+                } else {
+                    self.coalesce(request);
+                }
             }
-            // The client will retry this request, so later requests must not overtake it.
-            Err(api_error @ ApiError::Overloaded(_)) => {
-                let pause = self.caller.command_rate_delay().clamp(QUOTA_PAUSE, QUOTA_PAUSE_MAX);
-                self.paused_until = Some(Instant::now() + pause);
-                return self.refuse(number, api_error);
-            }
-            Err(api_error) => (RequestMeta::default(), Vec::new(), Some(Err(api_error))),
+            Err(api_error) => self.fail(number, span, api_error),
+        }
+    }
+
+    /// Queues a request, or fails it if one of its refused commands is not a retry.
+    async fn check_refused(&mut self, request: ValidRequest) {
+        let checked = {
+            let check = pin!(self.commands.responses.check_refused(&request.meta, &self.caller));
+            let renewal = Renewal { sequencer: &self.commands.sequencer, caller: &self.caller, ended: &mut self.ended };
+            renewal.during(&mut self.timers, check).await
         };
+        match checked {
+            Ok(()) => self.coalesce(request),
+            Err(api_error @ ApiError::Invalid(_)) => self.fail(request.number, request.span, api_error),
+            // The client will retry this request, so later requests must not overtake it.
+            Err(api_error) => self.refuse(request.number, api_error),
+        }
+        self.queue();
+    }
+
+    /// Adds a request to the next batch.
+    #[inline]
+    fn coalesce(&mut self, ValidRequest { number, span, batch, meta, changes }: ValidRequest) {
+        let Changes { timers, grants, releases, .. } = changes;
+        self.timers.note(&timers);
+        self.queue_own(grants);
+        self.coalesced.batch.append(batch);
+        self.coalesced.requests += 1;
+        self.queue_own(releases);
         self.in_flight += meta.commands.len();
-        self.entries.push_back(Entry { number, meta, timers, answer, refused: false, span });
+        self.entries.push_back(Entry { number, meta, timers, answer: None, refused: false, span });
+    }
+
+    /// Responds to a request that has failed validation.
+    fn fail(&mut self, number: u64, span: Option<OpenSpan>, api_error: ApiError) {
+        // The client will retry this request, so later requests must not overtake it.
+        if matches!(api_error, ApiError::Overloaded(_)) {
+            let pause = self.caller.command_rate_delay().clamp(QUOTA_PAUSE, QUOTA_PAUSE_MAX);
+            self.paused_until = Some(Instant::now() + pause);
+            return self.refuse(number, api_error);
+        }
+        let (meta, answer) = (RequestMeta::default(), Some(Err(api_error)));
+        self.entries.push_back(Entry { number, meta, timers: Vec::new(), answer, refused: false, span });
     }
 
     /// Submits the coalesced commands to the sequencer.

@@ -1,6 +1,7 @@
 //! Admission control: the layer that every RPC passes through.
 //!
-//! The layer looks the RPC up in [`RPCS`] and refuses unlisted ones. It authenticates the caller, checks
+//! The layer looks the RPC up in [`RPCS`] and refuses unlisted ones. Below the lowest feature level that the node
+//! serves, it admits only the operational RPCs. It authenticates the caller, checks
 //! its API level and the permission that the RPC requires, applies concurrency and rate limits, enforces the
 //! [`Deadline`] (`deadline`) and attaches the [`Caller`] to the request. A stream also gets a [`StreamPermit`]
 //! (`stream_permit`). Permissions that depend on a request's content are checked by its handler: see [`crate::auth`].
@@ -265,6 +266,18 @@ impl Gate {
         let mut counted = self.load.request_counters.call(method);
         let span = self.tracer.call(request.headers(), rpc.0);
         let mut client_timeout = requested_timeout(request);
+        if self.freshness.is_below_floor() && api_level::is_enforced_for(rpc.0) {
+            let began = Instant::now();
+            if let Err(api_error) = within(client_timeout, Box::pin(self.freshness.wait_for_floor())).await.flatten() {
+                counted.skip_latency();
+                return AdmissionOutcome {
+                    counted: Some(counted),
+                    span,
+                    ..AdmissionOutcome::refused(api_error.into())
+                };
+            }
+            client_timeout = client_timeout.map(|time| time.saturating_sub(began.elapsed()));
+        }
         let (mut caller, mut verdict) = self.authorize(rpc, request.headers(), &link);
         if caller.is_err()
             && let Some(provider) = &self.authenticator.provider
@@ -291,7 +304,7 @@ impl Gate {
             && let Some(declared) = unmet_api_level(rpc, caller)
         {
             let began = Instant::now();
-            let confirmation = Box::pin(self.freshness.confirm_api_level(caller, declared));
+            let confirmation = Box::pin(self.freshness.confirm_level(caller, declared.number()));
             verdict = within(client_timeout, confirmation).await.and_then(|confirmed| confirmed);
             client_timeout = client_timeout.map(|time| time.saturating_sub(began.elapsed()));
         }
@@ -406,10 +419,12 @@ impl Gate {
     }
 }
 
-/// Returns the caller's API level, if the RPC cannot be served at the feature level that this node has applied.
+/// Returns the caller's API level, if the RPC cannot be served at the feature level that this node has applied. The floor
+/// covers the default API level.
 fn unmet_api_level(&(path, ..): &Rpc, caller: &Caller) -> Option<ApiLevel> {
-    let declared = caller.profile().declared_level()?;
-    (declared.number() > caller.access_policy().level && api_level::is_enforced_for(path)).then_some(declared)
+    let declared = caller.api_level();
+    let is_unmet = declared > ApiLevel::default() && declared.number() > caller.access_policy().level;
+    (is_unmet && api_level::is_enforced_for(path)).then_some(declared)
 }
 
 /// Returns whether the peer presented a cluster member's certificate.

@@ -11,14 +11,14 @@ use std::time::Duration;
 use tonic::codegen::http;
 use tonic::metadata::BinaryMetadataValue;
 
+use crate::api_level;
 use crate::auth::identity::{
-    AUTHORIZATION_MALFORMED, CALLER_METADATA, CREDENTIAL_REQUIRED, Credential, Identity, TLS_REQUIRED, bearer,
-    by_token, foreign_bearer, forwarded_value, is_malformed,
+    AUTHORIZATION_MALFORMED, CALLER_METADATA, CREDENTIAL_REQUIRED, Credential, FOREIGN_BEARER, Identity, TLS_REQUIRED,
+    bearer, by_token, foreign_bearer, forwarded_value, has_bearer_scheme,
 };
 use crate::auth::provider::{ProviderTokens, REQUIRES_ACCESS_CONTROL};
 use crate::auth::quota::Quota;
 use crate::auth::ticket::{self, Tickets};
-use crate::compat::Profile;
 use crate::errors::ApiError;
 use crate::metadata::FORWARDED_METADATA;
 use crate::trace::{OpenSpan, SpanContext};
@@ -26,6 +26,7 @@ use counterfoil_core::command::{AddToken, RateLimits};
 use counterfoil_core::event::Right;
 use counterfoil_core::types::{AccountId, CommandId, Over, PlantId, PrincipalId, PrincipalName, Role};
 use counterfoil_net::Peer;
+use counterfoil_proto::api_level::ApiLevel;
 use counterfoil_replication::{AccessPolicy, Principals};
 
 /// What a node authenticates callers with.
@@ -37,12 +38,6 @@ pub struct Authenticator {
     pub tickets: Tickets,
     /// Verifies the identity provider's tokens, if one is configured.
     pub provider: Option<ProviderTokens>,
-    /// Whether an `Authorization` header of another service is refused, instead of ignored.
-    pub is_strict: bool,
-    /// Whether [`super::command_ids`] applies.
-    pub has_strict_command_ids: bool,
-    /// Whether `server.strict_currencies` applies.
-    pub has_strict_currencies: bool,
     /// The principal as which a caller without a credential reads market data.
     pub anonymous_principal: Option<PrincipalName>,
 }
@@ -56,15 +51,15 @@ pub struct Caller {
     is_anonymous_tls: bool,
     /// The caller presented a certificate, with or without a name, or a token. False for a node acting on its own behalf.
     has_credential: bool,
-    /// The request's `Authorization` header is malformed; see [`is_malformed`].
+    /// The request's `Authorization` header holds no token, and has another scheme than `Bearer`.
     has_malformed_authorization: bool,
     /// The caller is a cluster node acting on its own behalf.
     is_node: bool,
-    has_strict_command_ids: bool,
-    has_strict_currencies: bool,
+    /// The node derives the ids of the commands from an id that it has checked.
+    has_derived_ids: bool,
     /// `oidc.session_minutes`, if the node has an identity provider.
     provider_session_minutes: Option<u16>,
-    profile: Profile,
+    api_level: ApiLevel,
     quota: Option<Arc<Quota>>,
     /// The request's span, if it is traced.
     within: Option<SpanContext>,
@@ -102,14 +97,19 @@ impl Caller {
     /// Authenticates the sender of a request on this connection.
     ///
     /// # Errors
-    /// Returns [`ApiError::Unauthenticated`] if the request has a token that is invalid or was sent without TLS, or if
-    /// its `Authorization` header is malformed while access control is enabled. Also fails for an unknown API level.
+    /// Returns [`ApiError::Unauthenticated`] if the request has a `Bearer` value that is not a valid token or was sent
+    /// without TLS, or any other `Authorization` header while access control is enabled. Also fails for an API level that
+    /// this node does not serve.
     pub fn identify(headers: &http::HeaderMap, peer: &Peer, authenticator: &Authenticator) -> Result<Self, ApiError> {
-        let Authenticator { principals, tickets, is_strict, has_strict_command_ids, has_strict_currencies, .. } =
-            authenticator;
+        let Authenticator { principals, tickets, .. } = authenticator;
         let identity = peer.identity();
         let require_tls = || identity.map(drop).ok_or(ApiError::Unauthenticated(TLS_REQUIRED));
         let provider_token = authenticator.provider.as_ref().and_then(|it| Some((it, foreign_bearer(headers)?)));
+        let foreign_header =
+            headers.get(http::header::AUTHORIZATION).filter(|_| provider_token.is_none() && bearer(headers).is_none());
+        if foreign_header.is_some_and(has_bearer_scheme) {
+            return Err(ApiError::Unauthenticated(FOREIGN_BEARER));
+        }
         let identity_claim = if let Some(token) = bearer(headers) {
             require_tls()?;
             Some(by_token(token, principals)?)
@@ -131,20 +131,16 @@ impl Caller {
             })
         };
         let is_anonymous_tls = identity_claim.is_none() && identity.is_some_and(|identity| !identity.is_certified);
-        let is_refused = |header| {
-            provider_token.is_none() && if *is_strict { bearer(headers).is_none() } else { is_malformed(header) }
-        };
         let caller = Self {
             principals: principals.clone(),
             identity_claim,
             is_anonymous_tls,
             has_credential: identity.is_some() && !is_anonymous_tls,
-            has_malformed_authorization: headers.get(http::header::AUTHORIZATION).is_some_and(is_refused),
+            has_malformed_authorization: foreign_header.is_some(),
             is_node: false,
-            has_strict_command_ids: *has_strict_command_ids,
-            has_strict_currencies: *has_strict_currencies,
+            has_derived_ids: false,
             provider_session_minutes: authenticator.provider.as_ref().map(ProviderTokens::session_minutes),
-            profile: Profile::of(headers)?,
+            api_level: api_level::declared(headers, || principals.access_policy().level)?,
             quota: None,
             within: None,
         };
@@ -184,10 +180,9 @@ impl Caller {
             has_credential: false,
             has_malformed_authorization: false,
             is_node: true,
-            has_strict_command_ids: false,
-            has_strict_currencies: false,
+            has_derived_ids: false,
             provider_session_minutes: None,
-            profile: Profile::NODE,
+            api_level: ApiLevel::OLDEST,
             quota: None,
             within: None,
         }
@@ -201,14 +196,8 @@ impl Caller {
 
     /// Returns whether [`super::command_ids`] applies.
     #[must_use]
-    pub fn has_strict_command_ids(&self) -> bool {
-        self.has_strict_command_ids && self.access_policy().enforced
-    }
-
-    /// Returns whether `server.strict_currencies` applies.
-    #[must_use]
-    pub const fn has_strict_currencies(&self) -> bool {
-        self.has_strict_currencies
+    pub fn has_checked_ids(&self) -> bool {
+        !self.has_derived_ids && self.access_policy().enforced
     }
 
     /// Returns the longest lifetime of a session that is opened with the identity provider's token, or `None` if the node
@@ -218,23 +207,16 @@ impl Caller {
         self.provider_session_minutes.map(|minutes| Duration::from_mins(minutes.into()))
     }
 
-    /// Returns the meanings that the caller expects.
+    /// Returns the lowest feature level that the caller requires.
     #[must_use]
-    pub const fn profile(&self) -> Profile {
-        self.profile
-    }
-
-    /// Returns whether the ledger has prices that the caller would misread.
-    #[inline]
-    #[must_use]
-    pub fn would_misread_prices(&self) -> bool {
-        !self.profile.reads_fine_prices() && self.principals.has_fine_markets()
+    pub const fn api_level(&self) -> ApiLevel {
+        self.api_level
     }
 
     /// Returns the caller for commands whose ids the node derives from an id that it has checked.
     #[must_use]
     pub fn with_derived_ids(self) -> Self {
-        Self { has_strict_command_ids: false, ..self }
+        Self { has_derived_ids: true, ..self }
     }
 
     /// Returns whether a change of access control (roles, tokens, or enabling it) can affect the caller. That is so
@@ -368,9 +350,9 @@ impl Caller {
         &self.principals
     }
 
-    /// Adds the caller's identity, profile and trace context to a request that is forwarded to the leader.
+    /// Adds the caller's identity, API level and trace context to a request that is forwarded to the leader.
     pub fn pass_on<T>(&self, request: &mut tonic::Request<T>) {
-        self.profile.pass_on(request.metadata_mut());
+        api_level::pass_on(self.api_level, request.metadata_mut());
         if let Some(within) = &self.within {
             within.pass_on(request);
         }

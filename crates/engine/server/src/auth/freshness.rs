@@ -18,15 +18,12 @@ use futures::future::BoxFuture;
 use tokio::sync::watch;
 
 use crate::auth::authenticate::{Caller, Permission};
-use crate::auth::identity::{CREDENTIAL_REQUIRED, TLS_REQUIRED};
+use crate::auth::identity::{CREDENTIAL_REQUIRED, FOREIGN_BEARER, TLS_REQUIRED};
 use crate::auth::provider::is_refusal;
 use crate::errors::ApiError;
 use crate::limits::UNCONFIRMED_DENIALS_MAX;
 use crate::pool::Pool;
 use crate::reads::Reads;
-use counterfoil_core::rules::LEVEL_FIRST;
-use counterfoil_core::types::Sequence;
-use counterfoil_proto::api_level::ApiLevel;
 use counterfoil_proto::convert::request::Consistency;
 use counterfoil_replication::{Leadership, Replica};
 
@@ -124,24 +121,31 @@ impl Freshness {
         self.barrier().await.map_err(|_| unconfirmed(&denial))
     }
 
-    /// Checks an API level that is above the feature level in this node's state. The cluster may have been upgraded in
-    /// an entry that the node has not applied.
+    /// Returns whether the feature level that this node has applied is below the lowest one that it serves.
+    #[must_use]
+    pub fn is_below_floor(&self) -> bool {
+        self.0.replica.is_below_floor()
+    }
+
+    /// Waits briefly for the leader to raise the feature level to the lowest one that this node serves.
     ///
     /// # Errors
-    /// Returns [`ApiError::ApiLevelTooHigh`], or a retryable error if the node cannot tell the cluster's level.
-    pub async fn confirm_api_level(&self, caller: &Caller, declared: ApiLevel) -> Result<(), ApiError> {
-        let overloaded = ApiError::Overloaded("requests waiting for a check of the cluster's feature level");
-        let _permit = self.0.denials.take(1).ok_or(overloaded)?;
+    /// Returns a retryable error if it does not.
+    pub async fn wait_for_floor(&self) -> Result<(), ApiError> {
+        let _permit = self.0.denials.take(1).ok_or(LEVEL_CHECKS_OVERLOADED)?;
+        Ok(self.0.replica.wait_for_floor().await?)
+    }
+
+    /// Checks a required feature level that is above the one in this node's state. The level may have been raised in an
+    /// entry that the node has not applied.
+    ///
+    /// # Errors
+    /// Returns [`ApiError::LevelTooLow`], or a retryable error if the node cannot tell the cluster's level.
+    pub async fn confirm_level(&self, caller: &Caller, needed: u32) -> Result<(), ApiError> {
+        let _permit = self.0.denials.take(1).ok_or(LEVEL_CHECKS_OVERLOADED)?;
         self.barrier().await?;
         let level = caller.access_policy().level;
-        if level >= declared.number() {
-            return Ok(());
-        }
-        if level == LEVEL_FIRST && self.0.reads.last() == Sequence(0) {
-            // The first leader of a new cluster serves reads before it has chosen the level.
-            return Err(ApiError::NotLeader { leader: None });
-        }
-        Err(ApiError::ApiLevelTooHigh { declared: declared.number(), level })
+        if level >= needed { Ok(()) } else { Err(ApiError::LevelTooLow { needed, level }) }
     }
 
     /// Runs `read` if the caller has `permission`, and returns its outcome if the caller still has it afterwards.
@@ -195,6 +199,9 @@ impl Freshness {
     }
 }
 
+const LEVEL_CHECKS_OVERLOADED: ApiError =
+    ApiError::Overloaded("requests waiting for a check of the cluster's feature level");
+
 fn unconfirmed(denial: &ApiError) -> ApiError {
     ApiError::AccessUnconfirmed(denial.to_string())
 }
@@ -203,7 +210,7 @@ fn unconfirmed(denial: &ApiError) -> ApiError {
 fn depends_on_access_state(api_error: &ApiError) -> bool {
     match api_error {
         ApiError::Unauthenticated(reason) => {
-            ![TLS_REQUIRED, CREDENTIAL_REQUIRED].contains(reason) && !is_refusal(reason)
+            ![TLS_REQUIRED, CREDENTIAL_REQUIRED, FOREIGN_BEARER].contains(reason) && !is_refusal(reason)
         }
         ApiError::Suspended(_) | ApiError::RightMissing { .. } => true,
         _ => false,

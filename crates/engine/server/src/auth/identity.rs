@@ -38,8 +38,7 @@ pub(super) enum Credential {
     Token(CommandId),
     /// A token of the identity provider, with its expiry time in seconds since the Unix epoch.
     Provider(u64),
-    /// The assertion of a forwarding node, which has verified a certificate. Nodes of older releases also forward token
-    /// holders this way, without the token's id.
+    /// The assertion of a forwarding node, which has verified a certificate.
     ForwardedByNode,
     /// None: the caller acts as the anonymous principal.
     Anonymous,
@@ -105,21 +104,15 @@ pub(super) const TOKEN_INVALID: &str = "the token is unknown, expired or revoked
 pub(super) const PROVIDER_TOKEN_EXPIRED: &str = "the identity provider's token has expired: sign in again";
 pub(super) const AUTHORIZATION_MALFORMED: &str =
     "the Authorization header is malformed: expected Bearer, a space, and a token that starts with cf_";
+pub(super) const FOREIGN_BEARER: &str =
+    "the Bearer value is not a token of this cluster: send a token that starts with cf_, or no Authorization header";
 pub(super) const TLS_REQUIRED: &str = "tokens are accepted only over TLS";
 pub(super) const CREDENTIAL_REQUIRED: &str = "authentication required: present a certificate or a token";
 
-/// Returns whether an `Authorization` header is a failed attempt to send a token. Any other header that does not hold
-/// one of our tokens may be the credential of another service, such as a reverse proxy.
-pub(super) fn is_malformed(header: &http::HeaderValue) -> bool {
-    /// What common languages print for a missing value.
-    const PLACEHOLDERS: [&str; 6] = ["", "undefined", "null", "None", "nil", "[object Object]"];
-    let value = header.to_str().unwrap_or_default().trim();
-    let (scheme, credential) = value.split_once(' ').map_or((value, ""), |(scheme, rest)| (scheme, rest.trim()));
-    if scheme.eq_ignore_ascii_case("bearer") {
-        PLACEHOLDERS.contains(&credential)
-    } else {
-        scheme.starts_with(TOKEN_PREFIX) || credential.starts_with(TOKEN_PREFIX)
-    }
+/// Returns whether an `Authorization` header has the scheme `Bearer`, with or without a value.
+pub(super) fn has_bearer_scheme(header: &http::HeaderValue) -> bool {
+    let scheme = header.as_bytes().trim_ascii().split(u8::is_ascii_whitespace).next();
+    scheme.is_some_and(|scheme| scheme.eq_ignore_ascii_case(b"bearer"))
 }
 
 /// Returns the request's bearer token without `TOKEN_PREFIX`, or `None` if the request has no token with that prefix.

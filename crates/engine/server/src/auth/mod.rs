@@ -11,7 +11,6 @@ pub(crate) mod audit;
 pub mod authenticate;
 pub mod charge;
 pub mod command_ids;
-pub mod fine_prices;
 pub mod freshness;
 mod identity;
 pub(crate) mod permissions;

@@ -15,7 +15,7 @@ use crate::auth::provider_keys::ProviderKeys;
 use crate::errors::ApiError;
 use crate::pool::Pool;
 use crate::reads::Reads;
-use counterfoil_core::command::{Body, SignIn};
+use counterfoil_core::command::SignIn;
 use counterfoil_core::types::{PrincipalId, PrincipalName, Text, Timestamp};
 use counterfoil_oidc::{Claims, Keys, Refusal, Verifier};
 use counterfoil_proto::convert::request::Consistency;
@@ -160,10 +160,6 @@ impl ProviderTokens {
             return Err(REQUIRES_ACCESS_CONTROL);
         }
         let stated = self.statement_of(&claims)?;
-        let (needed, level) = (Body::SignIn(Box::new(stated.clone())).since(), self.0.principals.access_policy().level);
-        if level < needed {
-            return Err(ApiError::LevelTooLow { needed, level });
-        }
         (self.0.submit)(stated).await?;
         self.0.reads.wait_for_consistency(Consistency::Linearizable).await?;
         self.cache_if_recorded(hash, &claims, &keys).map(drop)

@@ -5,8 +5,7 @@
 //!
 //! - The MAC's key is derived from the hash of the token's secret. It shows that the ticket was issued for that secret.
 //! - The signature is made with the issuing node's TLS key. A data directory or a backup has the hash, but not that key,
-//!   so it is not enough to forge a ticket. Below feature level 4 there is no signature, because older nodes neither
-//!   make nor accept one.
+//!   so it is not enough to forge a ticket.
 //!
 //! The ticket for a token of the identity provider is `sso_PRINCIPAL-ID_TOKEN-EXPIRY_EXPIRY.SIGNATURE`.
 
@@ -19,7 +18,6 @@ use crate::auth::identity::{Credential, Identity, bearer, foreign_bearer};
 use crate::auth::provider::ProviderTokens;
 use crate::errors::ApiError;
 use crate::methods::{Kind, Purpose, Rpc};
-use counterfoil_core::rules::SIGNED_TICKETS_SINCE;
 use counterfoil_core::types::{CommandId, PrincipalId};
 use counterfoil_net::tls::Credentials;
 use counterfoil_proto::gateway::{StreamTicket, TICKET_METADATA, TicketAllowed};
@@ -56,10 +54,6 @@ impl Tickets {
         Self { principals, nodes, provider }
     }
 
-    fn are_signed(&self) -> bool {
-        self.principals.access_policy().level >= SIGNED_TICKETS_SINCE
-    }
-
     /// Returns a ticket for the request's bearer token, or `None` if there is no token or no TLS. The services must have
     /// accepted the token.
     #[must_use]
@@ -76,10 +70,8 @@ impl Tickets {
             }
             None => self.unsigned_for_provider(foreign_bearer(headers)?, expiry)?,
         };
-        if self.are_signed() {
-            let signature = self.nodes.as_ref()?.sign(ticket.text.as_bytes())?;
-            ticket.text = format!("{}.{}", ticket.text, BASE64_URL_SAFE_NO_PAD.encode(signature));
-        }
+        let signature = self.nodes.as_ref()?.sign(ticket.text.as_bytes())?;
+        ticket.text = format!("{}.{}", ticket.text, BASE64_URL_SAFE_NO_PAD.encode(signature));
         Some(ticket)
     }
 
@@ -93,12 +85,12 @@ impl Tickets {
     /// Authenticates a ticket as the token that it was issued for.
     pub(super) fn verify(&self, ticket: &http::HeaderValue) -> Result<Identity, ApiError> {
         let ticket = ticket.to_str().map_err(|_| TICKET_INVALID)?;
-        let (text, signature) = ticket.split_once('.').unwrap_or((ticket, ""));
+        let (text, signature) = ticket.split_once('.').ok_or(TICKET_INVALID)?;
         let identity = match text.strip_prefix(PROVIDER_PREFIX) {
-            Some(claims) => self.person_of(claims).filter(|_| self.is_signed_by_node(text, signature)),
-            None => self.token_of(text).filter(|_| !self.are_signed() || self.is_signed_by_node(text, signature)),
+            Some(claims) => self.person_of(claims),
+            None => self.token_of(text),
         };
-        let identity = identity.ok_or(TICKET_INVALID)?;
+        let identity = identity.filter(|_| self.is_signed_by_node(text, signature)).ok_or(TICKET_INVALID)?;
         identity.check_credential(&self.principals).map(|()| identity)
     }
 

@@ -5,8 +5,6 @@
 //! enough: the client must also send data, if only the responses to the node's HTTP/2 pings.
 //!
 //! The first renewal is a command that makes the leader hold the lease, and later renewals stay in the leader's memory.
-//! At feature level 4 every renewal is a command. At level 3 a registration is a session timer instead, and at level 2
-//! the account's dead man's switch.
 
 mod renewal;
 mod silence;
@@ -25,16 +23,12 @@ use crate::connection::Activity;
 use crate::errors::ApiError;
 use crate::limits::{HELD_RENEWAL_INTERVAL_MAX, RENEWALS_PER_TIMEOUT, SESSION_TIMERS_MAX};
 use counterfoil_core::command::CancelAllAfter;
-use counterfoil_core::rules::{HELD_LEASES_SINCE, LEASES_SINCE};
 use counterfoil_core::trading::STALE_AFTER;
 use counterfoil_core::types::{AccountId, LeaseId};
 use counterfoil_machine::{self as machine, Instant};
 use counterfoil_proto::convert::{Invalid, Reason};
 use counterfoil_proto::v1 as pb;
 use pb::command::Body;
-
-/// The first feature level that has session timers.
-const LEVEL_SESSION_TIMERS: u32 = 3;
 
 /// A command that sets or clears a timer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -146,13 +140,10 @@ pub struct Changes {
 /// The timers and leases that one session renews.
 #[derive(Debug)]
 pub struct CancelTimers {
-    /// The latest registration of each timer. A timer with a timeout of zero is disabled by the next renewal.
+    /// The latest registration of each timer.
     registered: BTreeMap<TimerKey, TimerCommand>,
     /// The number of requests with timer commands so far.
     requests: u64,
-    /// Whether the `CancelAllAfter` timers were registered while the cluster was below [`LEVEL_SESSION_TIMERS`]. They
-    /// then use the accounts' dead man's switches instead of session timers.
-    uses_switches: bool,
     /// The time of the next renewal, or `None` if there are no timers.
     next_renewal: Option<Instant>,
     /// The time at which the first lease ends unless it is renewed, or `None` if there are no leases.
@@ -167,7 +158,6 @@ impl CancelTimers {
         Self {
             registered: BTreeMap::new(),
             requests: 0,
-            uses_switches: false,
             next_renewal: None,
             first_lease_end: None,
             detector: SilenceDetector::new(activity),
@@ -175,13 +165,13 @@ impl CancelTimers {
         }
     }
 
-    /// Returns the effect of a request. If the feature level supports session timers, also rewrites each
-    /// `CancelAllAfter` with `while_connected` to `CancelSessionAfter` for session 0. A command with zero seconds is not
-    /// rewritten, because it already disables both the switch and that timer.
+    /// Returns the effect of a request. Also rewrites each `CancelAllAfter` with `while_connected` to
+    /// `CancelSessionAfter` for session 0. A command with zero seconds is not rewritten, because it already disables both
+    /// the switch and that timer.
     ///
     /// # Errors
     /// Returns an error if the session would have too many timers, or two leases for one timer.
-    pub fn prepare(&mut self, commands: &mut [pb::Command], level: impl FnOnce() -> u32) -> Result<Changes, ApiError> {
+    pub fn prepare(&mut self, commands: &mut [pb::Command]) -> Result<Changes, ApiError> {
         let timers: Vec<_> =
             commands.iter().enumerate().filter_map(|(index, it)| TimerCommand::of(it, self.requests, index)).collect();
         let mut changes = Changes { timers, ..Changes::default() };
@@ -192,14 +182,9 @@ impl CancelTimers {
         // The leases that the session holds after this request, for each timer that the request sets.
         let mut held = BTreeMap::new();
         if !changes.timers.is_empty() {
-            let level = level();
-            self.admit(&changes.timers, level)?;
-            if !self.uses_switches {
-                commands.iter_mut().for_each(rewrite_registration);
-            }
-            if level >= LEASES_SINCE {
-                held = self.assign_leases(&mut changes)?;
-            }
+            self.admit(&changes.timers)?;
+            commands.iter_mut().for_each(rewrite_registration);
+            held = self.assign_leases(&mut changes)?;
         }
         let lease_of = |key| held.get(&key).copied().unwrap_or_else(|| self.registered.get(&key)?.lease);
         for (command, lease) in commands.iter().zip(&mut changes.leases) {
@@ -216,16 +201,13 @@ impl CancelTimers {
     }
 
     /// Counts a request that has timer commands, unless it would exceed the limit.
-    fn admit(&mut self, timers: &[TimerCommand], level: u32) -> Result<(), Invalid> {
+    fn admit(&mut self, timers: &[TimerCommand]) -> Result<(), Invalid> {
         let added = timers.iter().filter(|it| it.is_registration() && !self.registered.contains_key(&it.key));
         if self.registered.len() + added.count() > SESSION_TIMERS_MAX {
             let message = format!("would give the session more than {SESSION_TIMERS_MAX} cancel-on-disconnect timers");
             return Err(Invalid::new("commands", Reason::TooMany, message));
         }
         self.requests += 1;
-        if self.registered.is_empty() {
-            self.uses_switches = level < LEVEL_SESSION_TIMERS;
-        }
         Ok(())
     }
 
@@ -233,9 +215,7 @@ impl CancelTimers {
     fn assign_leases(&self, changes: &mut Changes) -> Result<BTreeMap<TimerKey, Option<LeaseId>>, Invalid> {
         let mut held = BTreeMap::new();
         let mut replaced = Vec::new();
-        // Until the next renewal, these are still dead man's switches.
-        let is_switch = |timer: &TimerCommand| self.uses_switches && timer.key.1.is_none();
-        for timer in changes.timers.iter_mut().filter(|timer| !is_switch(timer)) {
+        for timer in &mut changes.timers {
             let before = held.get(&timer.key).copied().unwrap_or_else(|| self.registered.get(&timer.key)?.lease);
             if before.zip(timer.lease).is_some_and(|(held, named)| held != named) {
                 let field = format!("commands[{}].cancel_session_after.lease_id", timer.index);
@@ -275,14 +255,9 @@ impl CancelTimers {
     /// invalidate every later batch of renewals.
     pub fn note(&mut self, commands: &[TimerCommand]) {
         for &command in commands {
-            let had_timer = self.registered.remove(&command.key).is_some_and(|before| before.lease.is_none());
+            self.registered.remove(&command.key);
             if command.is_registration() {
                 self.insert(command);
-            } else if had_timer && !command.while_connected && command.key.1.is_none() && !self.uses_switches {
-                // This `CancelAllAfter` ends the renewals, but sets only the dead man's switch. Disable session timer 0
-                // too. Otherwise that timer would fire, because the client does not renew it in its next session
-                // either.
-                self.insert(TimerCommand { seconds: 0, ..command });
             }
         }
         self.stop_if_empty();
@@ -330,9 +305,9 @@ impl CancelTimers {
     /// Returns whether a lease has gone without a renewal for its whole timeout. The client must learn that its orders
     /// may have been cancelled. The time `since_stall` does not count for a client that responds, because the ledger
     /// extends the lease, unless it is stale.
-    pub fn has_lost_lease(&self, since_stall: Option<Duration>, level: u32) -> bool {
+    pub fn has_lost_lease(&self, since_stall: Option<Duration>) -> bool {
         let excused = since_stall.filter(|_| !self.detector.is_silent()).unwrap_or(Duration::ZERO);
-        let excused = if level >= HELD_LEASES_SINCE { excused.min(Duration::from_nanos(STALE_AFTER)) } else { excused };
+        let excused = excused.min(Duration::from_nanos(STALE_AFTER));
         self.first_lease_end.is_some_and(|end| end + excused <= Instant::now())
     }
 
@@ -343,13 +318,8 @@ impl CancelTimers {
     }
 
     /// Returns the renewal commands, or `None` if no renewal is due or the client is silent. A lease needs no command if
-    /// `renew_held`, which receives its timeout in seconds, renews it in memory. Commands that disable a timer or a
-    /// switch are needed only once, but every call returns them until [`Self::note_submitted`] is called.
-    pub fn renewals(
-        &mut self,
-        level: u32,
-        mut renew_held: impl FnMut(AccountId, LeaseId, u32) -> bool,
-    ) -> Option<NodeCommands> {
+    /// `renew_held`, which receives its timeout in seconds, renews it in memory.
+    pub fn renewals(&mut self, mut renew_held: impl FnMut(AccountId, LeaseId, u32) -> bool) -> Option<NodeCommands> {
         let now = Instant::now();
         if self.detector.next_check <= now {
             self.detector.check();
@@ -357,47 +327,30 @@ impl CancelTimers {
         if self.detector.is_silent() || self.next_renewal.is_none_or(|due| due > now) {
             return None;
         }
-        let mut renewals = NodeCommands { holds_leases: level >= HELD_LEASES_SINCE, ..NodeCommands::default() };
-        let keeps_switches = self.uses_switches && level < LEVEL_SESSION_TIMERS;
-        for (&(account_id, session), timer) in &mut self.registered {
-            if session.is_none() && self.uses_switches {
-                // After an upgrade, the switch is disabled and the session timer takes over.
-                let seconds = if keeps_switches { timer.seconds } else { 0 };
-                let switch = pb::CancelAllAfter { account_id, seconds, while_connected: true };
-                renewals.push(Body::CancelAllAfter(switch), None);
-            }
-            if level >= LEASES_SINCE && timer.seconds > 0 {
-                // After an upgrade, a lease replaces the session timer.
-                timer.lease.get_or_insert_with(|| anonymous_lease(self.client, (account_id, session)));
-            }
+        let mut renewals = NodeCommands { holds_leases: true, ..NodeCommands::default() };
+        for (&(account_id, _), timer) in &mut self.registered {
             let is_renewed = timer.lease.is_some_and(|lease| renew_held(AccountId(account_id), lease, timer.seconds));
             let is_early = timer.next_command.is_some_and(|next| now < next);
-            if !is_renewed && !is_early && (session.is_some() || !keeps_switches) {
+            if !is_renewed && !is_early {
                 let interval = Duration::from_secs(timer.seconds.into()) / RENEWALS_PER_TIMEOUT;
-                timer.next_command =
-                    (renewals.holds_leases && interval > HELD_RENEWAL_INTERVAL_MAX).then(|| now + interval);
+                timer.next_command = (interval > HELD_RENEWAL_INTERVAL_MAX).then(|| now + interval);
                 renewals.push(timer.renewal(), timer.lease);
             }
         }
-        self.schedule(level);
+        self.schedule();
         Some(renewals)
     }
 
-    /// Records that the renewals for this feature level were queued.
-    pub fn note_submitted(&mut self, level: u32) {
-        self.uses_switches &= level < LEVEL_SESSION_TIMERS;
-        self.registered.retain(|_, command| command.seconds > 0);
+    /// Records that the renewals were queued.
+    pub fn note_submitted(&mut self) {
         self.first_lease_end = self.registered.values().filter_map(lease_end).min();
-        self.schedule(level);
+        self.schedule();
     }
 
-    fn schedule(&mut self, level: u32) {
-        // Treat a timeout of zero (a timer to disable) as one second, so that an overloaded node does not retry in a
-        // busy loop.
-        self.next_renewal = self.registered.values().map(|command| command.seconds.max(1)).min().map(renewal_time);
-        if level >= HELD_LEASES_SINCE {
-            self.next_renewal = self.next_renewal.min(Some(Instant::now() + HELD_RENEWAL_INTERVAL_MAX));
-        }
+    fn schedule(&mut self) {
+        let shortest = self.registered.values().map(|command| command.seconds).min();
+        let latest = Instant::now() + HELD_RENEWAL_INTERVAL_MAX;
+        self.next_renewal = shortest.map(|seconds| renewal_time(seconds).min(latest));
     }
 }
 

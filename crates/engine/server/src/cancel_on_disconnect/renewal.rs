@@ -23,20 +23,19 @@ impl Renewal<'_> {
     /// is no longer the leader cannot renew the timers. It ends the session, so that even an idle client learns that it
     /// must reconnect. The loss of a lease ends the session for the same reason.
     pub fn renew(&mut self, timers: &mut CancelTimers) {
-        let level = self.caller.access_policy().level;
-        if timers.has_lost_lease(self.sequencer.since_stall(), level) {
+        if timers.has_lost_lease(self.sequencer.since_stall()) {
             timers.clear();
             self.ended.get_or_insert(Err(ApiError::SessionClosed.into()));
             return;
         }
         let renew_held = |account, lease, seconds| self.renew_held(account, lease, seconds);
-        let Some(renewals) = timers.renewals(level, renew_held) else { return };
+        let Some(renewals) = timers.renewals(renew_held) else { return };
         if let Err(api_error) = self.sequencer.check_serving() {
             self.ended.get_or_insert(Err(api_error.into()));
             return;
         }
         if renewals.commands.is_empty() || submit_own(self.sequencer, self.caller, renewals, None).is_ok() {
-            timers.note_submitted(level);
+            timers.note_submitted();
         }
     }
 

@@ -28,8 +28,6 @@ pub enum Rounding {
     Up,
     /// Rounds the batch's running total down.
     Down,
-    /// Rounds each disassembly down, as the ledger requires below feature level 4.
-    EachDown,
 }
 
 /// Orders lots by their terms, strictest first: blocked lots, and then by expiry date.
@@ -145,7 +143,7 @@ impl DrawTotals {
             let Some(content) = batch.contents.get(&item) else { continue };
             let due = self.left(batch, Counter::Item(item), batch.share(item, units_after, rounding), content.issued);
             // Only a fraction carries over. Parts that an earlier disassembly discarded do not.
-            let share = batch.share(item, units, if rounding == Rounding::Down { Rounding::Up } else { rounding });
+            let share = batch.share(item, units, Rounding::Up);
             let mut needed = part.quantity.0.min(due).min(share);
             let mut lots = self.lots_left(batch, item);
             lots.sort_by_key(|(terms, _)| (Some(terms.number) != part.lot, leniency(terms)));

@@ -10,7 +10,6 @@ use crate::history::{HistoryReader, ReadFault};
 use crate::query::{components, name_of};
 use counterfoil_core::command::{BatchDraw, Disassemble, DisassemblyOptions, LotResolution, Material, RecoveredPart};
 use counterfoil_core::production::EXPLOSION_MAX;
-use counterfoil_core::rules::LOT_RESOLUTION_SINCE;
 use counterfoil_core::types::{AssetId, Code, PlantId, PrincipalId, Quantity, Role, Sequence};
 use counterfoil_core::{Ledger, Rejection, decimal};
 use counterfoil_proto::v1 as pb;
@@ -181,7 +180,7 @@ impl Products {
             resolution.parts = without_sources(materials);
         }
         if !resolution.draws.is_empty() {
-            check_size(ledger, &resolution)?;
+            check_size(&resolution)?;
         }
         let merged = resolution.parts.iter().filter(|part| part.material.lot.is_none() && part.source_lots.len() > 1);
         let merged = merged.map(|part| part.material.component).collect();
@@ -250,12 +249,11 @@ impl Products {
         let Disassembly { command, options } = &self.disassembly;
         let is_blocked = self.only_lot.is_some_and(|lot| ledger.lot_terms(command.product.component, lot).is_blocked());
         let is_released = command.release_reason.is_some();
-        let down = if ledger.feature_level() < LOT_RESOLUTION_SINCE { Rounding::EachDown } else { Rounding::Down };
         Request {
             listed: command.recovered.clone(),
             part_lots: options.part_lots.clone(),
             work_order: options.work_order,
-            rounding: if options.all_parts { down } else { Rounding::Up },
+            rounding: if options.all_parts { Rounding::Down } else { Rounding::Up },
             is_quarantined: is_blocked && !is_released,
             is_released,
         }
@@ -367,13 +365,10 @@ impl Products {
 }
 
 /// Rejects a resolution with more lots than one command can move.
-fn check_size(ledger: &Ledger, resolution: &LotResolution) -> Result<(), Failure> {
+fn check_size(resolution: &LotResolution) -> Result<(), Failure> {
     let LotResolution { parts, draws, .. } = resolution;
     let entries = draws.iter().map(|it| 1 + it.parts.len()).chain(parts.iter().map(|it| it.source_lots.len()));
-    if entries.sum::<usize>() > ENTRIES_MAX
-        || parts.len() > EXPLOSION_MAX
-        || (ledger.feature_level() < LOT_RESOLUTION_SINCE && repeats_item(parts.iter().map(|part| &part.material)))
-    {
+    if entries.sum::<usize>() > ENTRIES_MAX || parts.len() > EXPLOSION_MAX {
         let message = "the parts came from too many lots; disassemble fewer products, and specify the parts' lots";
         return Err(Failure::rule(Rejection::LotsAboveMax, PART_LOTS, message));
     }

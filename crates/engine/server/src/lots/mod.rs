@@ -2,8 +2,8 @@
 //! an undone completion or a return to a supplier (`own_lots`, `by_products`), and the limit of a material return (`material_return`).
 //! Every command that takes goods back out of a work order subtracts the same draws (`batch`).
 //!
-//! From feature level 4, the sequencer resolves each such command, and the ledger applies the resolution. The
-//! operations resolve it beforehand too, to explain a failure and to serve clusters below that level.
+//! The sequencer resolves each such command, and the ledger applies the resolution. The
+//! operations resolve it beforehand too, to explain a failure.
 
 mod allocation;
 mod batch;

@@ -14,7 +14,6 @@ use super::throttle::UpdateThrottle;
 use super::trading_day::{DayStart, day_start};
 use super::{MarketData, level, no_market};
 use crate::auth::authenticate::{Caller, Permission};
-use crate::auth::fine_prices::would_misread;
 use crate::authorized::Authorized;
 use crate::errors::ApiError;
 use crate::history::{Creation, HistoryReader, ReadFault};
@@ -223,8 +222,7 @@ impl MarketData {
         let page = if req.page.is_some_and(|page| page.size > 0) { page } else { page.sized(PAGE_SIZE_MAX) };
         let list = move |ledger: &Ledger| {
             let (markets, token) = page.slice(ledger.markets().enumerate());
-            let may_read =
-                |id| caller.check(Permission::to_read(Over::Market(id))).is_ok() && !would_misread(&caller, id);
+            let may_read = |id| caller.check(Permission::to_read(Over::Market(id))).is_ok();
             let listed =
                 markets.into_iter().filter(|(_, market)| !ledger.is_delisted(market.id) && may_read(market.id));
             let live = listed.map(|(index, market)| (index, LiveStatistics::of(ledger, market)));

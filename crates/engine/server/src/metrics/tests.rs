@@ -160,13 +160,7 @@ fn every_metric_is_exported() {
 #[test]
 fn released_metrics_keep_their_types_and_labels() {
     let text = page();
-    let releases = [
-        include_str!("../../../../../tests/released/9098fec/metrics.txt"),
-        include_str!("../../../../../tests/released/3854503/metrics.txt"),
-        include_str!("../../../../../tests/released/86b1b5a/metrics.txt"),
-        include_str!("../../../../../tests/released/f8ea26d5/metrics.txt"),
-    ];
-    for line in releases.iter().flat_map(|release| release.lines()) {
+    for line in include_str!("../../../../../tests/released/8ed3876b/metrics.txt").lines() {
         let [name, kind, labels @ ..] = &line.split(' ').collect::<Vec<_>>()[..] else { panic!("{line}") };
         let (_, family) =
             text.split_once(&format!("# TYPE {name} {kind}\n")).unwrap_or_else(|| panic!("{line} is missing"));

@@ -33,13 +33,14 @@ impl Operations {
 async fn close(operation: Operation, request: CloseIncomeRequest) -> Result<CloseIncomeResponse, Status> {
     let operation = operation.identified_by(&request.id, &request);
     check(&operation, &request).await?;
-    let mut transactions = transactions(&operation, &request).await?;
+    let transactions = transactions(&operation, &request).await;
     // This lookup comes last, because a first attempt may have ended while the balances were read.
     if let Some(attempt) = operation.earlier(pb::CommandScope::Transfer, 0, &request.id).await?
         && (attempt.is_same_request || attempt.uses_id())
     {
         return Ok(CloseIncomeResponse { result: Some(repeated(attempt)) });
     }
+    let mut transactions = transactions?;
     check_states(&operation, &request, &transactions.iter().flat_map(|it| &it.legs).collect::<Vec<_>>()).await?;
     let Some(last) = transactions.pop() else { return Ok(CloseIncomeResponse { result: None }) };
     for transaction in transactions {

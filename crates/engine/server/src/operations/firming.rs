@@ -27,13 +27,13 @@ async fn firm_once(operation: Operation, request: FirmRequest) -> Result<FirmRes
     if request.plan_id == 0 {
         return Err(invalid("plan_id", Reason::Missing, "is required"));
     }
-    let operation = operation.with_steps_of(&request.id)?;
     // Only the plan identifies a retry, because a client may retry on a later planning day.
     let operation =
         operation.identified_by(&request.id, &FirmRequest { plan_id: request.plan_id, ..Default::default() });
     if let Some(attempt) = operation.earlier(Production, 0, &request.id).await? {
         return repeat(&operation, &request, attempt).await;
     }
+    let operation = operation.with_steps_of(&request.id)?;
     let response = firm(&operation, &request).await?;
     // The first attempt may still have been in flight when this one began.
     if response.result.as_ref().is_some_and(|result| result.duplicate || result.rejection() == pb::Rejection::IdReused)
@@ -86,8 +86,8 @@ async fn repeat(operation: &Operation, request: &FirmRequest, attempt: Attempt) 
         Event::PlanFirmed(firmed) if firmed.plan.as_ref()?.plan_id == request.plan_id => Some(firmed.computed_at),
         _ => None,
     });
-    // Below feature level 4, a rejected command's record does not identify its request.
-    let may_be_own_rejection = attempt.result.rejection != 0 && operation.request_hash(&request.id).is_none();
+    // Without a hash, a rejected command's record does not identify its request.
+    let may_be_own_rejection = attempt.result.rejection != 0 && attempt.predates_hashes;
     if computed_at.is_none() && !attempt.is_same_request && !may_be_own_rejection {
         // The ledger rejects a reused id before it examines the command, so any well-formed command will do.
         let placeholder = pb::FirmPlan { plan_id: 1, computed_at: 1, location_id: 1, ..Default::default() };

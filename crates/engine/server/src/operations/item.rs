@@ -4,18 +4,12 @@ use tonic::{Request, Status};
 
 use super::operation::{Operation, found, invalid, step_id};
 use super::service::{Operations, RpcResult};
-use crate::errors::ApiError;
 use counterfoil_core::production::records::Item;
 use counterfoil_proto::convert::Reason;
 use counterfoil_proto::v1 as pb;
 use pb::command::Body;
 use pb::event::Body as Event;
 use pb::lot_rule::Rule;
-
-/// The feature level of `DescribeItem`.
-const DESCRIBE_LEVEL: u32 = 2;
-/// The feature level of `UpdateItem`.
-const UPDATE_LEVEL: u32 = 3;
 
 impl Operations {
     pub(crate) async fn save_item(&self, request: Request<pb::SaveItemRequest>) -> RpcResult<pb::SaveItemResponse> {
@@ -34,9 +28,7 @@ async fn save(operation: Operation, request: pb::SaveItemRequest) -> Result<pb::
         Some(Event::ItemUpdated(earlier)) if keeps_fixed_fields(&request, &before) => {
             update(&operation, &request, earlier.lot_rule).await?
         }
-        _ if keeps_fixed_fields(&request, &before) && operation.level() >= UPDATE_LEVEL => {
-            update(&operation, &request, before.lot_rule).await?
-        }
+        _ if keeps_fixed_fields(&request, &before) => update(&operation, &request, before.lot_rule).await?,
         _ => {
             // `DefineItem` clears the exact cost, so an unchanged one must be set again.
             let kept = (request.standard_cost.is_none() && before.fine_cost > 0).then_some(before.fine_cost);
@@ -59,10 +51,6 @@ async fn check(operation: &Operation, request: &pb::SaveItemRequest, is_new: boo
     }
     if request.lot_rule.is_some() && request.lot_minimum.or(request.lot_multiple).is_some() {
         return Err(invalid("lot_rule", Reason::NotAllowed, "must not be set with lot_minimum or lot_multiple"));
-    }
-    // The exact cost can be a second command, whose failure would come too late.
-    if request.fine_cost.is_some() && operation.level() < DESCRIBE_LEVEL {
-        return Err(ApiError::LevelTooLow { needed: DESCRIBE_LEVEL, level: operation.level() }.into());
     }
     Ok(())
 }
@@ -119,7 +107,11 @@ async fn define(
     };
     let id = step_id(b"fine cost", &request.id, &[]);
     // An identical plain `DefineItem` does not show that its sender also requested this exact cost.
-    let defined = if fine_cost.is_some() && operation.earlier(pb::CommandScope::Production, 0, &id).await?.is_none() {
+    let earlier = |id| operation.earlier(pb::CommandScope::Production, 0, id);
+    let is_strict = fine_cost.is_some()
+        && earlier(&id).await?.is_none()
+        && earlier(&request.id).await?.is_none_or(|attempt| !attempt.predates_hashes);
+    let defined = if is_strict {
         operation.execute_strictly(request.id.clone(), Body::DefineItem(command)).await?
     } else {
         operation.execute(request.id.clone(), Body::DefineItem(command)).await?

@@ -49,7 +49,7 @@ async fn edit(
         suppliers: changes_suppliers.then_some(pb::Suppliers { suppliers: details.suppliers }),
         fine_cost: None,
     };
-    // `DescribeItem` works at a lower feature level, so it is used unless the change requires `UpdateItem`.
+    // The retry of a first attempt without a request hash must repeat its kind of command.
     let body = if request.part_number.is_some() || changes_exact_prices || was_update {
         Body::UpdateItem(Box::new(pb::UpdateItem {
             describe: Some(describe),

@@ -1,7 +1,7 @@
 //! `DisassembleProducts` and `WithdrawGoods`: commands whose [lots](crate::lots) depend on the history.
 //!
-//! From feature level 4, the command is submitted as the caller wrote it, and the sequencer resolves it. Below that
-//! level, the command itself must specify its lots, so a retry takes them from the first attempt's record.
+//! The command is submitted as the caller wrote it, and the sequencer resolves it. Earlier releases wrote the lots into
+//! the command, so a retry takes them from the first attempt's record.
 
 use bytes::Bytes;
 use tonic::{Request, Status};
@@ -12,7 +12,6 @@ use crate::errors::ApiError;
 use crate::lots::{Failure, LotCommand, Selection};
 use counterfoil_core::Command;
 use counterfoil_core::command::{Body, Disassemble, LotResolution, Material, RecoveredPart};
-use counterfoil_core::rules::LOT_RESOLUTION_SINCE;
 use counterfoil_core::types::{AssetId, Code, CommandId, Quantity};
 use counterfoil_proto::convert::{FromWire, Invalid, ToWire as _};
 use counterfoil_proto::v1 as pb;
@@ -47,7 +46,7 @@ async fn disassemble(
     let disassemble = Disassemble::from_wire(&wire, "").map_err(ApiError::from)?;
     let release_reason = Option::<Code>::from_wire(&release_reason, "release_reason").map_err(ApiError::from)?;
     let body = Body::Disassemble(Box::new(Disassemble { release_reason, ..disassemble }));
-    let (result, selection) = execute(operation, id, body).await?;
+    let (result, selection) = execute(&operation, id, body).await?;
     Ok(pb::DisassembleProductsResponse {
         result: Some(result),
         merged_item_ids: selection.merged.to_wire(),
@@ -64,12 +63,11 @@ async fn withdraw(
         Some(Withdrawal::ReturnPurchase(it)) => FromWire::from_wire(it, "return_purchase").map(Body::ReturnPurchase),
         None => Err(Invalid::missing("withdrawal")),
     };
-    let (result, _) = execute(operation, request.id, body.map_err(ApiError::from)?).await?;
+    let (result, _) = execute(&operation, request.id, body.map_err(ApiError::from)?).await?;
     Ok(pb::WithdrawGoodsResponse { result: Some(result) })
 }
 
-async fn execute(operation: Operation, id: Bytes, mut body: Body) -> Result<(pb::CommandResult, Selection), Status> {
-    let operation = &if operation.level() < LOT_RESOLUTION_SINCE { operation.exclusive().await? } else { operation };
+async fn execute(operation: &Operation, id: Bytes, mut body: Body) -> Result<(pb::CommandResult, Selection), Status> {
     let attempt = operation.earlier(pb::CommandScope::Production, 0, &id).await?;
     let attempt = attempt.filter(Attempt::uses_id);
     let mut selection = Selection::default();
@@ -88,7 +86,7 @@ async fn execute(operation: Operation, id: Bytes, mut body: Body) -> Result<(pb:
             Err(Failure::Read(error)) => return Err(error.into()),
         },
     };
-    if attempt.is_some() || operation.level() < LOT_RESOLUTION_SINCE {
+    if attempt.is_some() {
         match &mut body {
             // The ledger reports the shortage first. If stock has arrived since, it rejects the product as its own
             // part, so the products are never consumed without their parts.
@@ -96,7 +94,7 @@ async fn execute(operation: Operation, id: Bytes, mut body: Body) -> Result<(pb:
                 it.options = None;
                 it.recovered = vec![it.product];
             }
-            other => make_explicit(other, resolution.as_ref(), attempt.is_some()),
+            other => make_explicit(other, resolution.as_ref()),
         }
     }
     Ok((submit(operation, id, body).await?, selection))
@@ -122,7 +120,7 @@ async fn retry_resolved(
             break;
         }
         let mut explicit = body.clone();
-        make_explicit(&mut explicit, Some(&LotResolution { lot, ..resolution.clone() }), true);
+        make_explicit(&mut explicit, Some(&LotResolution { lot, ..resolution.clone() }));
         result = submit(operation, id.clone(), explicit).await?;
     }
     Ok(result)
@@ -150,12 +148,12 @@ fn recorded_lots(events: &[Event]) -> Option<LotResolution> {
     Some(LotResolution { lot, parts, ..LotResolution::default() })
 }
 
-/// Writes a resolution into a command. A retry keeps any values that differ, so that the ledger reports the reused id.
-fn make_explicit(body: &mut Body, resolution: Option<&LotResolution>, is_retry: bool) {
+/// Writes a resolution into a retried command. It keeps any values that differ, so that the ledger reports the reused id.
+fn make_explicit(body: &mut Body, resolution: Option<&LotResolution>) {
     let lot = resolution.and_then(|resolution| resolution.lot);
     let complete = |sent: &mut Disassemble| {
         let explicit = resolution.map(|resolution| sent.resolved(resolution));
-        match explicit.filter(|explicit| !is_retry || agrees(sent, explicit)) {
+        match explicit.filter(|explicit| agrees(sent, explicit)) {
             Some(explicit) => *sent = explicit,
             None => sent.options = None,
         }

@@ -10,13 +10,13 @@ use tonic::{Code, Request, Status};
 
 use crate::auth::authenticate::Caller;
 use crate::auth::command_ids::SharedIds;
+use crate::batch::OperationTerms;
 use crate::commands::Commands;
 use crate::errors::ApiError;
 use crate::history::{EventReader, History};
 use crate::lots::{Failure, LotCommand, Selection};
 use crate::query::QueryRpcs;
 use crate::sequencer::ProductionLock;
-use counterfoil_core::Command;
 use counterfoil_core::digest::hash64;
 use counterfoil_core::types::{CommandId, Sequence};
 use counterfoil_machine as machine;
@@ -39,6 +39,8 @@ pub(super) struct Operation {
     /// If set, commands are not forwarded: after a leader change, the whole operation starts again.
     is_on_leader: bool,
     request: Option<RequestIdentity>,
+    /// The error of a request that is valid only as a retry.
+    refusal: Option<Invalid>,
     lock: Option<ProductionLock>,
 }
 
@@ -53,6 +55,8 @@ pub(super) struct Attempt {
     pub result: pb::CommandResult,
     /// Whether the command carried the hash of this operation's request.
     pub is_same_request: bool,
+    /// Whether the command is older than request hashes, which came with compound keys.
+    pub predates_hashes: bool,
     /// The events are not redacted, so do not return them.
     pub events: Vec<pb::event::Body>,
 }
@@ -89,7 +93,7 @@ reads! {
 
 impl Operation {
     pub const fn new(backend: Arc<Backend>, caller: Caller, timeout: Duration) -> Self {
-        Self { backend, caller, timeout, is_on_leader: false, request: None, lock: None }
+        Self { backend, caller, timeout, is_on_leader: false, request: None, refusal: None, lock: None }
     }
 
     /// Marks the operation as running on the leader.
@@ -104,9 +108,14 @@ impl Operation {
         Self { request: Some(RequestIdentity { id: id.clone(), hash: hash64(&bytes) }), ..self }
     }
 
+    /// Makes an operation on the leader fail with `refusal`, unless its command is a [retry](crate::old_retries).
+    pub fn only_as_retry(self, refusal: Invalid) -> Self {
+        Self { refusal: Some(refusal), ..self }
+    }
+
     /// Checks that the caller may use this id, and allows the [`step_id`]s that derive from it.
     pub fn with_steps_of(self, id: &[u8]) -> Result<Self, ApiError> {
-        SharedIds::of(&self.caller).check(id)?;
+        SharedIds::of(&self.caller).check(id, &self.caller)?;
         Ok(Self { caller: self.caller.with_derived_ids(), ..self })
     }
 
@@ -121,12 +130,7 @@ impl Operation {
     /// Returns the request hash that the command with this id carries.
     pub fn request_hash(&self, id: &Bytes) -> Option<u64> {
         let request = self.request.as_ref().filter(|request| request.id == *id)?;
-        (self.is_on_leader && self.level() >= Command::REQUEST_HASH_SINCE).then_some(request.hash)
-    }
-
-    /// Returns the cluster's feature level, which is current after any query.
-    pub fn level(&self) -> u32 {
-        self.caller.access_policy().level
+        self.is_on_leader.then_some(request.hash)
     }
 
     /// Returns the history. Its reads are not authorized or redacted, so do not return their results.
@@ -144,7 +148,7 @@ impl Operation {
         let command = validated(id, body)?;
         if let Some(hash) = self.request_hash(&command.id) {
             let result = self.submit(command.clone(), Some(hash)).await?;
-            // A used id may belong to a first attempt without a hash, from an older client or from before an upgrade.
+            // A used id may belong to a first attempt without a hash, from an earlier release.
             if result.rejection() != pb::Rejection::IdReused {
                 return Ok(result);
             }
@@ -162,7 +166,8 @@ impl Operation {
         Box::pin(async move {
             let commands = &self.backend.commands;
             let encoded = if self.is_on_leader {
-                commands.execute_for_operation(command, hash, self.lock.as_ref(), &self.caller).await?
+                let terms = OperationTerms { request_hash: hash, refusal: self.refusal.as_ref() };
+                commands.execute_for_operation(command, terms, self.lock.as_ref(), &self.caller).await?
             } else {
                 let request = pb::ExecuteRequest { command: Some(command) };
                 commands.execute_on_leader(request, &self.caller, false, self.timeout).await?
@@ -188,7 +193,8 @@ impl Operation {
             self.backend.history.read(move |reader| EventReader::new(reader).record(sequence).cloned()).await?;
         let events = event::events(record.view(), record.sequence).filter_map(|event| event.body).collect();
         let is_same_request = record.origin.is_some_and(|origin| Some(origin.fingerprint) == self.request_hash(id));
-        Ok(Some(Attempt { result, is_same_request, events }))
+        let predates_hashes = record.origin.is_some_and(|origin| !origin.has_compound_keys);
+        Ok(Some(Attempt { result, is_same_request, predates_hashes, events }))
     }
 
     /// Returns the first event of the production command that has used this id.
@@ -250,7 +256,7 @@ fn in_request(error: Invalid) -> ApiError {
 
 /// Returns an id for a command whose effect, not its id, shows a later attempt that it was executed.
 pub(super) fn random_id() -> Bytes {
-    id_bytes(CommandId((u128::from(machine::random()) << u64::BITS) | u128::from(machine::random().max(1))))
+    id_bytes(keys::generated_id((u128::from(machine::random()) << u64::BITS) | u128::from(machine::random())))
 }
 
 /// Returns the id of a further command of the operation with this id. It equals the Rust client's `derived_id`, with

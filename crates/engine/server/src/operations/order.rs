@@ -8,9 +8,6 @@ use counterfoil_proto::convert::Reason;
 use counterfoil_proto::v1 as pb;
 use pb::command::Body;
 
-/// The feature level of `AmendOrder`.
-const AMEND_LEVEL: u32 = 3;
-
 impl Operations {
     pub(crate) async fn reprice_order(
         &self,
@@ -29,14 +26,12 @@ async fn reprice(operation: &Operation, request: pb::RepriceOrderRequest) -> Res
     }
     let query = pb::GetOrderRequest { account_id, order: order.clone(), consistency: None };
     let current = operation.get_order(query).await?.order.expect("the order was found");
-    if operation.level() >= AMEND_LEVEL {
-        let amend = pb::AmendOrder { account_id, order: order.clone(), limit_price, ..Default::default() };
-        let result = operation.execute(id.clone(), Body::AmendOrder(amend)).await?;
-        // A used id may belong to a first attempt from before an upgrade, which was a `ReplaceOrder`.
-        if result.rejection() != pb::Rejection::IdReused {
-            return Ok(result);
-        }
+    let amend = pb::AmendOrder { account_id, order: order.clone(), limit_price, ..Default::default() };
+    let result = operation.execute(id.clone(), Body::AmendOrder(amend)).await?;
+    if result.rejection() != pb::Rejection::IdReused {
+        return Ok(result);
     }
+    // The id may belong to a first attempt from an earlier release, which was a `ReplaceOrder`.
     let earlier = operation.earlier(pb::CommandScope::Trading, account_id, &id).await?;
     let earlier_quantity = earlier.into_iter().flat_map(|attempt| attempt.events).find_map(|event| match event {
         pb::event::Body::OrderReplaced(replaced) if replaced.order_id == current.order_id => Some(replaced.quantity),

@@ -57,11 +57,8 @@ impl Operations {
             } else {
                 let caller = Caller::of(&request)?;
                 let message = request.get_ref().to_bytes();
-                match commands.forwarder.call_encoded(Q::PATH, message, &caller, retries.left()).await.transpose() {
-                    Some(response) => response.and_then(Q::Response::from_bytes),
-                    // During a rolling upgrade, an older leader accepts only the commands.
-                    None => run(self.begin(&request)?, request.get_ref().clone()).await,
-                }
+                let response = commands.forwarder.call_encoded(Q::PATH, message, &caller, retries.left()).await;
+                response.and_then(Q::Response::from_bytes)
             };
             match response {
                 Err(error) if !is_forwarded => retries.wait_to_retry(error).await?,

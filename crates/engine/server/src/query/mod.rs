@@ -44,8 +44,8 @@ use crate::auth::authenticate::{Caller, Permission};
 use crate::auth::freshness::Freshness;
 use crate::auth::permissions::Authorize;
 use crate::auth::redact::redacted;
-use crate::compat::{respond, translate_request};
 use crate::errors::ApiError;
+use crate::field_check::refuse_unknown_in;
 use crate::history::History;
 use crate::limits::CALCULATIONS_MAX;
 use crate::reads::Reads;
@@ -127,7 +127,6 @@ macro_rules! run_query {
     (get_requirements, $($arguments:expr),*) => { Queries::get_requirements($($arguments),*) };
     (get_transfer, $($arguments:expr),*) => { Queries::get_transfer($($arguments),*) };
     (list_accounts, $($arguments:expr),*) => { Queries::list_accounts($($arguments),*) };
-    (list_markets, $($arguments:expr),*) => { Queries::list_markets($($arguments),*) };
     (list_orders, $($arguments:expr),*) => { Queries::list_orders($($arguments),*) };
     (list_plans, $($arguments:expr),*) => { Queries::list_plans($($arguments),*) };
     (list_postings, $($arguments:expr),*) => { Queries::list_postings($($arguments),*) };
@@ -144,11 +143,12 @@ macro_rules! implement_service {
         impl QueryRpcs {$(
             pub(crate) async fn $rpc(&self, request: Request<pb::$request>) -> Result<Response<pb::$response>, Status> {
                 let caller = Caller::of(&request)?;
-                let req = translate_request(request, caller.profile());
+                refuse_unknown_in(&request)?;
+                let req = request.into_inner();
                 let permission = self.0.authorize(&req, &caller).await?;
                 let read = async { redacted(run_query!($rpc, &self.0, req, caller.clone()).await?, &caller) };
                 let response = self.0.freshness.serve_read(&caller, permission, pin!(read)).await?;
-                Ok(respond(response, caller.profile()))
+                Ok(Response::new(response))
             }
         )*}
     };

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 use super::Queries;
 use super::readable::{ReadableAccounts, token_not_readable};
 use crate::auth::authenticate::Caller;
-use crate::auth::fine_prices::would_misread;
 use crate::convert::state;
 use crate::errors::ApiError;
 use crate::limits::HOLDS_MAX;
@@ -68,17 +67,12 @@ impl Queries {
         Ok(pb::GetMarketResponse { market: Some(market), position: Some(state_read.position) })
     }
 
-    pub(super) async fn list_markets(
-        &self,
-        req: pb::ListMarketsRequest,
-        caller: Caller,
-    ) -> Result<pb::ListMarketsResponse, ApiError> {
+    pub(super) async fn list_markets(&self, req: pb::ListMarketsRequest) -> Result<pb::ListMarketsResponse, ApiError> {
         let consistency = request::consistency(req.consistency.as_ref())?;
         let page = PageQuery::of(req.page.as_ref(), "markets", &[])?;
         let list = move |ledger: &Ledger| {
             let (markets, token) = page.slice(ledger.markets());
-            let readable = markets.into_iter().filter(|market| !would_misread(&caller, market.id));
-            (readable.map(|market| state::market(ledger, market)).collect(), token)
+            (markets.into_iter().map(|market| state::market(ledger, market)).collect(), token)
         };
         let state_read = self.reads.inspect(consistency, list).await?;
         let (markets, next_page_token) = state_read.value;

@@ -14,7 +14,6 @@ use crate::paging::{Cursor, PageQuery};
 use counterfoil_core::command::{CommandKey, Scope, TransferMode};
 use counterfoil_core::event::EventBody;
 use counterfoil_core::reply::Summary;
-use counterfoil_core::rules::Rule;
 use counterfoil_core::types::{AccountId, CommandId, Sequence};
 use counterfoil_core::{Ledger, Record};
 use counterfoil_proto::convert::{ToWire, event, id_bytes, keys, request, result};
@@ -208,13 +207,12 @@ pub(super) struct TransferLookup {
     pending: Option<Sequence>,
     horizon: Sequence,
     last: Sequence,
-    level: u32,
 }
 
 impl TransferLookup {
     pub(super) fn of(ledger: &Ledger, id: CommandId) -> Self {
         let pending = ledger.pending(id).or_else(|| ledger.pending_legs(id).next()).map(|it| it.sequence);
-        Self { id, pending, horizon: ledger.horizons().keys, last: ledger.sequence(), level: ledger.feature_level() }
+        Self { id, pending, horizon: ledger.horizons().keys, last: ledger.sequence() }
     }
 
     /// Returns an event of the command that created the transfer or transaction, or `None` if the id is unknown or has
@@ -233,9 +231,6 @@ impl TransferLookup {
 
     /// Like [`Self::entered`], but also finds a pending transfer that has ended within the key window.
     fn transfer_entered(&self, reading: &HistoryReader) -> Result<Option<Sequence>, ReadFault> {
-        if self.level < Rule::TransfersAgeFromEnd.since() {
-            return self.entered(reading);
-        }
         self.entered_or_changed(reading, HistoryKey::EndOf(self.id))
     }
 

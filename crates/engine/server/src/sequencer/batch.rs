@@ -6,7 +6,6 @@ use super::attach::{Attachment, Reversal};
 use crate::lots::LotCommand;
 use counterfoil_core::command::{CommandKey, ResolvedCommand};
 use counterfoil_core::history::Original;
-use counterfoil_core::rules::LOT_RESOLUTION_SINCE;
 use counterfoil_core::types::PrincipalId;
 use counterfoil_core::{Command, Encode};
 
@@ -47,8 +46,6 @@ pub struct Batch {
     pub(super) unresolved: Vec<UnresolvedCommand>,
     /// The resolution of the batch's only command.
     pub(super) resolved: Option<Box<ResolvedCommand>>,
-    /// Whether a command changes an order or a trade, and its sender would misread fine prices.
-    pub(crate) is_coarse: bool,
     /// Whether an order has a deadline, so the leader must confirm its quorum before it stamps the batch.
     pub(crate) has_deadline: bool,
 }
@@ -85,12 +82,10 @@ impl Batch {
         self.reversals.push(Reversal { unit: self.units.len().saturating_sub(1), original });
     }
 
-    /// Marks the command that was added last as a production command, at this feature level.
-    pub fn note_production(&mut self, command: &Command, level: u32) {
+    /// Marks the command that was added last as a production command.
+    pub fn note_production(&mut self, command: &Command) {
         self.has_production = true;
-        if level >= LOT_RESOLUTION_SINCE
-            && let Some(lot_command) = LotCommand::of(&command.body)
-        {
+        if let Some(lot_command) = LotCommand::of(&command.body) {
             self.unresolved.push(UnresolvedCommand {
                 unit: self.units.len() - 1,
                 key: command.key(),
@@ -112,7 +107,6 @@ impl Batch {
             units: units.iter().map(|unit| Unit { end: unit.end - start, ..*unit }).collect(),
             commands: units.iter().map(|unit| unit.commands).sum(),
             attachments: attachments.map(|it| Attachment { unit: it.unit - range.start, ..it.clone() }).collect(),
-            is_coarse: self.is_coarse,
             ..Self::default()
         }
     }
@@ -137,7 +131,6 @@ impl Batch {
                 .extend(other.unresolved.into_iter().map(|it| UnresolvedCommand { unit: first + it.unit, ..it }));
         }
         self.commands += other.commands;
-        self.is_coarse |= other.is_coarse;
         self.has_deadline |= other.has_deadline;
         self.chain_open = other.chain_open;
     }
@@ -171,20 +164,5 @@ impl Batch {
 
     pub(crate) fn bytes(&self) -> &[u8] {
         &self.bytes
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use counterfoil_core::command::{Body, VoidPending};
-    use counterfoil_core::types::CommandId;
-
-    #[test]
-    fn a_senders_ignorance_of_fine_prices_survives_coalescing_and_slicing() {
-        let mut batch = Batch::default();
-        batch.push(&Command::new(CommandId(1), Body::VoidPending(VoidPending { transfer: CommandId(2) })));
-        batch.append(Batch { is_coarse: true, ..batch.clone() });
-        assert!(batch.is_coarse && batch.slice(1..2).is_coarse);
     }
 }

@@ -15,7 +15,7 @@ use super::lane::Lane;
 use crate::errors::ApiError;
 use crate::limits::SequencerConfig;
 use counterfoil_core::Encode;
-use counterfoil_core::command::{CallerRun, Ticket, append_attached, append_callers, append_coarse, append_resolved};
+use counterfoil_core::command::{CallerRun, Ticket, append_attached, append_callers, append_resolved};
 use counterfoil_core::types::{PrincipalId, Sequence, Term, Timestamp};
 use counterfoil_machine::Instant;
 use counterfoil_replication::Applied;
@@ -170,13 +170,8 @@ impl Batcher {
 
     /// Encodes the next proposal for the leader of `term`, and returns it with the mapping of its commands to requests.
     /// A proposal without commands is a tick. Requests with a closed lane are refused. The proposal records its senders
-    /// if `records_callers` is set and at least one sender has a principal id.
-    pub fn next_proposal(
-        &mut self,
-        time: Timestamp,
-        (term, ticket): (Term, Ticket),
-        records_callers: bool,
-    ) -> (Vec<u8>, Shares) {
+    /// if at least one sender has a principal id.
+    pub fn next_proposal(&mut self, time: Timestamp, (term, ticket): (Term, Ticket)) -> (Vec<u8>, Shares) {
         let mut bytes = Vec::with_capacity(self.config.proposal_bytes_max.min(HEAD_BYTES + self.unproposed.bytes));
         time.encode(&mut bytes);
         Some(ticket).encode(&mut bytes);
@@ -184,7 +179,7 @@ impl Batcher {
         0_u32.encode(&mut bytes);
         let (mut shares, mut callers) = (Vec::new(), Vec::new());
         let (mut commands, mut attached) = (0, AttachedRecords::default());
-        let (mut resolved, mut coarse) = (None, Vec::new());
+        let mut resolved = None;
         while self.has_commands() {
             let open = &mut self.open[(self.next - self.first) as usize];
             if open.lane.as_ref().is_some_and(|lane| !lane.is_open(term)) {
@@ -202,9 +197,6 @@ impl Batcher {
                 }
                 shares.push(Share { request: self.next, first: commands, count: taken });
                 callers.push(CallerRun { by: batch.by(), commands: taken as u32 });
-                if batch.is_coarse {
-                    coarse.extend(commands as u32..(commands + taken) as u32);
-                }
                 commands += taken;
             }
             if !finished {
@@ -214,7 +206,7 @@ impl Batcher {
         }
         let count = u32::try_from(commands).expect("a proposal is bounded by its configuration and one batch");
         bytes[count_at..count_at + size_of::<u32>()].copy_from_slice(&count.to_le_bytes());
-        if records_callers && callers.iter().any(|run| run.by != PrincipalId(0)) {
+        if callers.iter().any(|run| run.by != PrincipalId(0)) {
             append_callers(&mut bytes, &callers);
         }
         if !attached.by_sequence.is_empty() {
@@ -222,9 +214,6 @@ impl Batcher {
         }
         if let Some(resolved) = resolved {
             append_resolved(&mut bytes, &resolved);
-        }
-        if !coarse.is_empty() {
-            append_coarse(&mut bytes, &coarse);
         }
         (bytes, Shares { shares, proposed: Instant::now() })
     }
@@ -360,10 +349,10 @@ mod tests {
         assert!(!batcher.fills_proposal());
         batcher.push(two);
         assert!(batcher.fills_proposal());
-        let (bytes, shares) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
+        let (bytes, shares) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET));
         assert_eq!(ids(&bytes), [1, 2, 3, 4]);
         assert!(batcher.has_commands() && !batcher.fills_proposal());
-        let (rest, rest_shares) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
+        let (rest, rest_shares) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET));
         assert_eq!(ids(&rest), [5, 6]);
         assert!(!batcher.has_commands());
 
@@ -392,7 +381,7 @@ mod tests {
         batcher.push(all);
         let mut proposals = Vec::new();
         while batcher.has_commands() {
-            proposals.push(ids(&batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true).0));
+            proposals.push(ids(&batcher.next_proposal(Timestamp(9), (Term(1), TICKET)).0));
         }
         assert_eq!(proposals, [vec![1], vec![2, 3, 4], vec![5, 6, 7, 8]]);
     }
@@ -405,7 +394,7 @@ mod tests {
         let mut batcher = Batcher::new(config);
         let (all, _answer) = request(&[1, 2, 3].map(|id| command(id, false)));
         batcher.push(all);
-        assert_eq!(ids(&batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true).0), [1, 2]);
+        assert_eq!(ids(&batcher.next_proposal(Timestamp(9), (Term(1), TICKET)).0), [1, 2]);
     }
 
     #[test]
@@ -427,7 +416,7 @@ mod tests {
         let mut batcher = batcher(2);
         batcher.push(all);
         for expected in [vec![record(5), record(9)], Vec::new(), vec![record(5)]] {
-            let (bytes, _) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
+            let (bytes, _) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET));
             let proposal = Proposal::from_bytes(&bytes).expect("valid proposal encoding");
             assert_eq!((proposal.attached, proposal.callers.len()), (expected, 1));
         }
@@ -439,9 +428,9 @@ mod tests {
         let (one, mut first) = request(&[1, 2, 3].map(|id| command(id, false)));
         let (two, mut second) = request(&[command(4, false)]);
         batcher.push(one);
-        let (_, shares) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
+        let (_, shares) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET));
         batcher.push(two);
-        let (_, rest) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
+        let (_, rest) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET));
         batcher.settle(shares, &Err(ApiError::NoMajority));
         assert_eq!(first.try_recv().expect("response").err(), Some(ApiError::NoMajority));
         batcher.settle(rest, &applied());
@@ -454,9 +443,9 @@ mod tests {
         let (whole, mut first) = request(&[1, 2].map(|id| command(id, false)));
         let (cut, mut second) = request(&[3, 4, 5].map(|id| command(id, false)));
         batcher.push(whole);
-        let (_, whole_shares) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
+        let (_, whole_shares) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET));
         batcher.push(cut);
-        let (_, cut_shares) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
+        let (_, cut_shares) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET));
         batcher.refuse_unproposed(&ApiError::ShuttingDown);
         assert!(first.try_recv().is_err(), "the first request is still in flight");
         assert_eq!(second.try_recv().expect("response").err(), Some(ApiError::ShuttingDown));
@@ -464,7 +453,7 @@ mod tests {
 
         let (later, mut third) = request(&[command(6, false)]);
         batcher.push(later);
-        let (bytes, later_shares) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
+        let (bytes, later_shares) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET));
         assert_eq!(ids(&bytes), [6]);
         for shares in [whole_shares, cut_shares, later_shares] {
             batcher.settle(shares, &applied());
@@ -483,10 +472,10 @@ mod tests {
             batcher.push(Request { lane: Some(lane.clone()), ..request });
             responses.push(response);
         }
-        let (bytes, lost) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
+        let (bytes, lost) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET));
         assert_eq!(ids(&bytes), [1]);
         batcher.settle(lost, &Err(ApiError::NoMajority));
-        let (bytes, _) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET), true);
+        let (bytes, _) = batcher.next_proposal(Timestamp(9), (Term(1), TICKET));
         assert!(ids(&bytes).is_empty(), "requests after a failed request must fail too");
         assert!(!batcher.has_commands());
         assert!(responses.iter_mut().all(|response| matches!(response.try_recv(), Ok(Err(_)))));
@@ -499,7 +488,7 @@ mod tests {
         batcher.push(Request { lane: Some(Lane::new(Term(1))), ..early });
         let (now, _answer) = request(&[command(2, false)]);
         batcher.push(Request { lane: Some(Lane::new(Term(3))), ..now });
-        assert_eq!(ids(&batcher.next_proposal(Timestamp(9), (Term(3), TICKET), true).0), [2]);
+        assert_eq!(ids(&batcher.next_proposal(Timestamp(9), (Term(3), TICKET)).0), [2]);
         assert!(matches!(refused.try_recv(), Ok(Err(ApiError::SessionClosed))));
     }
 }

@@ -27,10 +27,10 @@ impl Sequencer {
 
     /// Executes the commands of the lock's holder.
     pub(crate) async fn execute_locked(&self, mut batch: Batch, lock: &ProductionLock) -> RequestOutcome {
-        // The feature level was raised after the lock was taken. A resolution would wait for the lock, so retry.
-        if !batch.unresolved.is_empty() {
-            return Err(ApiError::NoMajority);
-        }
+        assert!(
+            batch.unresolved.is_empty(),
+            "a resolution would wait for the lock, so its holder sends no such command"
+        );
         batch.has_production = false;
         let outcome = self.submit(batch, Some(&lock.lane)).map_err(without_session)?;
         outcome.await.map_err(without_session)

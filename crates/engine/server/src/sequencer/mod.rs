@@ -45,10 +45,9 @@ use crate::load::Load;
 use crate::lots::LotResolver;
 use crate::pool::Pool;
 use counterfoil_core::command::{Ticket, append_lease_fields};
-use counterfoil_core::rules::{CALLERS_SINCE, LEASES_SINCE};
 use counterfoil_core::types::{AccountId, LeaseId, Term, Timestamp};
 use counterfoil_machine::Instant;
-use counterfoil_replication::{Applied, AppliedPosition, Clock, Leadership, NodeId, Pending, Principals, Replica};
+use counterfoil_replication::{Applied, AppliedPosition, Clock, Leadership, NodeId, Pending, Replica};
 
 /// The longest interval between an idle leader's checks of the ledger's next deadline. The checks also show that
 /// the leader is running, so the interval must be well below the shortest stall.
@@ -245,7 +244,6 @@ pub struct SequencerTask {
     /// The latest timestamp proposed.
     time: Timestamp,
     endings: EndedOrders,
-    principals: Principals,
     stalls: StallDetector,
     held_leases: HeldLeases,
 }
@@ -290,7 +288,6 @@ pub(crate) fn sequencer(
         broken: false,
         time: Timestamp(0),
         endings,
-        principals: replica.principals(),
         stalls: handle.stalls.clone(),
         held_leases: handle.held_leases.clone(),
     };
@@ -399,9 +396,8 @@ impl SequencerTask {
         }
         let ticket = self.ticket;
         self.ticket.number += 1;
-        let (mut bytes, shares) = self.batcher.next_proposal(self.time, (term, ticket), self.records_callers());
-        let follows_stall =
-            self.stalls.since_stall(term, now).is_some() && self.principals.access_policy().level >= LEASES_SINCE;
+        let (mut bytes, shares) = self.batcher.next_proposal(self.time, (term, ticket));
+        let follows_stall = self.stalls.since_stall(term, now).is_some();
         append_lease_fields(&mut bytes, follows_stall, &self.held_leases.take_lapses(now));
         if ticket.number == 0 {
             // The first proposal of a run makes every held lease lapse.
@@ -414,12 +410,6 @@ impl SequencerTask {
                 self.batcher.settle(shares, &Err(error.into()));
             }
         }
-    }
-
-    /// Returns whether proposals may record their senders. The feature level must be high enough that every member can
-    /// decode such proposals.
-    fn records_callers(&self) -> bool {
-        self.principals.access_policy().level >= CALLERS_SINCE
     }
 
     fn note_progress(&self) {

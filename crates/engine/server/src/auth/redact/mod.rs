@@ -25,13 +25,12 @@ pub use viewer::Viewer;
 use self::trades::redact_report;
 use self::viewer::Owner;
 use crate::auth::authenticate::Caller;
-use crate::auth::fine_prices;
 use crate::errors::ApiError;
 use counterfoil_core::types::MarketId;
 use counterfoil_proto::v1 as pb;
 
 /// A response that can be redacted.
-pub trait Redact: Sized + prost::Name + 'static {
+pub trait Redact: Sized + 'static {
     /// Removes what the caller may not read. Called only for callers that may not read everything.
     ///
     /// # Errors
@@ -43,10 +42,9 @@ pub trait Redact: Sized + prost::Name + 'static {
 /// Returns the response, redacted for the caller if necessary.
 ///
 /// # Errors
-/// Same as [`Redact::redact_for`] and [`fine_prices::check`].
+/// Same as [`Redact::redact_for`].
 pub fn redacted<T: Redact>(response: T, caller: &Caller) -> Result<T, ApiError> {
-    let response = if caller.needs_redaction() { response.redact_for(caller)? } else { response };
-    fine_prices::check(caller, &response).map(|()| response)
+    if caller.needs_redaction() { response.redact_for(caller) } else { Ok(response) }
 }
 
 /// Declares responses that need no further redaction.

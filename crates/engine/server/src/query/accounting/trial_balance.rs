@@ -9,6 +9,7 @@ mod dated_totals;
 mod rows;
 mod scope;
 mod stock_value;
+mod untyped;
 
 pub(crate) use closing::closing_mark;
 pub use dated_totals::DatedTotals;
@@ -108,6 +109,7 @@ impl Queries {
         }
         // Acquire the permit before copying the state, so that a waiting request does not hold a copy in memory.
         let permit = self.calculations.clone().acquire_owned().await.map_err(|_| ApiError::ShuttingDown)?;
+        untyped::check(self, key).await?;
         let StateCopy { balances, labels } = StateCopy::read(&self.reads, &key.scope, key.selection).await?;
         let values = if key.has_stock_value { ValueTotals::read(&self.reads).await? } else { ValueTotals::default() };
         let ClosingEntries { totals: closed, inferred } = closing::find(self, key, &balances).await?;

@@ -22,7 +22,6 @@ use crate::lru::Lru;
 use crate::market::revisions::{Revisions, last_price};
 use counterfoil_core::Ledger;
 use counterfoil_core::event::{EventBody, SettledTrade};
-use counterfoil_core::rules::POSITIONS_SINCE;
 use counterfoil_core::trading::{AssetPosition, TradeTotals};
 use counterfoil_core::types::{AccountId, MarketId, Price, Sequence, Timestamp};
 use counterfoil_proto::convert::Invalid;
@@ -211,12 +210,8 @@ impl Queries {
         consistency: Consistency,
     ) -> Result<pb::ListPositionsResponse, ApiError> {
         let inspect = move |ledger: &Ledger| {
-            let (needed, level) = (POSITIONS_SINCE, ledger.feature_level());
-            if level < needed {
-                return Err(ApiError::LevelTooLow { needed, level });
-            }
             creation(ledger, Some(account), market)?;
-            Ok((creation(ledger, Some(account), None)?, ledger.positions_upgraded_at()))
+            Ok::<_, ApiError>((creation(ledger, Some(account), None)?, ledger.positions_upgraded_at()))
         };
         let state_read = self.reads.inspect(consistency, inspect).await?;
         let (created, upgraded_at) = state_read.value?;

@@ -21,7 +21,6 @@ use crate::limits::PROFIT_POSTINGS_MAX;
 use counterfoil_core::Ledger;
 use counterfoil_core::event::{EventBody, Posting, SettledTrade, TradeTerms};
 use counterfoil_core::ledger::records::Balance;
-use counterfoil_core::rules::PAST_MARKS_SINCE;
 use counterfoil_core::types::{AccountId, AssetId, Sequence, Timestamp};
 use counterfoil_proto::convert::{Invalid, request};
 use counterfoil_proto::v1 as pb;
@@ -111,10 +110,6 @@ impl Queries {
 
 impl Subject {
     fn of(ledger: &Ledger, account: AccountId, currency: AssetId) -> Result<Self, ApiError> {
-        let (needed, level) = (PAST_MARKS_SINCE, ledger.feature_level());
-        if level < needed {
-            return Err(ApiError::LevelTooLow { needed, level });
-        }
         ledger.account(account).ok_or_else(|| no_account(account))?;
         ledger.asset(currency).ok_or_else(|| ApiError::NotFound { what: "asset", key: currency.to_string() })?;
         let balances: Vec<Balance> = ledger.balances(account).copied().collect();

@@ -11,7 +11,7 @@ use crate::query::readable::prefixes_granted_to;
 use crate::reads::Reads;
 use counterfoil_core::Ledger;
 use counterfoil_core::ledger::records::Balance;
-use counterfoil_core::types::{AccountId, AccountName, AccountType, AssetId, Sequence};
+use counterfoil_core::types::{AccountId, AccountName, AccountType, AssetId, AssetKind, Sequence};
 use counterfoil_proto::convert::request::Consistency;
 
 /// The number of accounts and balances after which one read of the state ends, so that writes wait only briefly.
@@ -93,6 +93,9 @@ pub enum Types {
     /// Revenue and expense.
     Income,
     Equity,
+    /// No type. This selects only the currency balances of named accounts, which an income statement cannot classify.
+    /// An account that has neither a name nor a type is not part of the books.
+    Missing,
 }
 
 impl Selection {
@@ -102,6 +105,7 @@ impl Selection {
             Types::All => true,
             Types::Income => matches!(kind, Some(AccountType::Revenue | AccountType::Expense)),
             Types::Equity => kind == Some(AccountType::Equity),
+            Types::Missing => kind.is_none(),
         }
     }
 }
@@ -111,7 +115,7 @@ impl StateCopy {
     pub async fn read(reads: &Reads, scope: &Scope, selection: Selection) -> Result<Self, ApiError> {
         let mut copy = Self::default();
         match scope {
-            Scope::Everything if selection.types != Types::All => {
+            Scope::Everything if matches!(selection.types, Types::Income | Types::Equity) => {
                 copy.extend(reads, 0, move |chunk, ledger, from| chunk.add_closable(ledger, from, selection)).await?;
             }
             Scope::Everything => {
@@ -120,7 +124,10 @@ impl StateCopy {
                     chunk.add_named(ledger, None, from.as_ref(), selection)
                 })
                 .await?;
-                copy.extend(reads, 0, move |chunk, ledger, from| chunk.add_unnamed(ledger, from, selection)).await?;
+                if selection.types == Types::All {
+                    copy.extend(reads, 0, move |chunk, ledger, from| chunk.add_unnamed(ledger, from, selection))
+                        .await?;
+                }
             }
             Scope::Part { prefixes, accounts } => {
                 for prefix in prefixes {
@@ -227,7 +234,12 @@ impl StateCopy {
         if !selection.has_type(kind) {
             return;
         }
-        self.labels.push((name_at(ledger, balance.account, selection.pinned).cloned(), kind));
+        let name = name_at(ledger, balance.account, selection.pinned);
+        let is_currency = || ledger.asset(balance.asset).is_some_and(|asset| asset.kind == AssetKind::Currency);
+        if selection.types == Types::Missing && !(name.is_some() && is_currency()) {
+            return;
+        }
+        self.labels.push((name.cloned(), kind));
         self.balances.push(*balance);
     }
 }

@@ -1,0 +1,154 @@
+//! Recognises the retries of commands that an earlier release executed. Their ids are stored data.
+//!
+//! Before version 0.5.0, a command could enter the log without its [safe defaults](crate::safe_defaults), and with any
+//! id. The ledger therefore does not recognise two kinds of retry by itself:
+//!
+//! | The command today | First attempt | Retry |
+//! | --- | --- | --- |
+//! | gains fields | It has another fingerprint | The ledger reports a reused id. That becomes a duplicate if the record has the fingerprint of the command as it was sent |
+//! | is refused | It was accepted | It is refused unless the caller has used its id. It then goes to the ledger [disarmed](disarm), which reports a duplicate or a reused id |
+//!
+//! The history is read only for a request that would otherwise fail, and neither case can execute an old meaning.
+
+use crate::auth::authenticate::Caller;
+use crate::errors::ApiError;
+use crate::history::{EventReader, History, HistoryReader};
+use crate::limits::ARCHIVE_RESULT_TIMEOUT;
+use crate::reads::Reads;
+use counterfoil_core::command::CommandKey;
+use counterfoil_core::event::Origin;
+use counterfoil_core::types::{OwnerId, PrincipalId, Sequence};
+use counterfoil_core::{Command, Ledger};
+use counterfoil_proto::convert::request::Consistency;
+use counterfoil_proto::convert::settings::clear_field;
+use counterfoil_proto::convert::{self, Invalid};
+use counterfoil_proto::v1 as pb;
+
+/// No connection can have this id, because the API limits owner ids to 63 bits.
+const NO_OWNER: OwnerId = OwnerId(u64::MAX);
+
+/// The commands of a request that may be retries which the ledger does not recognise.
+#[derive(Debug, Default)]
+pub struct OldRetries {
+    /// The commands that have gained fields, as they were sent, each with its index in the request.
+    completed: Vec<(usize, Box<pb::Command>)>,
+    /// The commands that are valid only as retries, each with the error that it gets otherwise.
+    refused: Vec<(CommandKey, Invalid)>,
+}
+
+/// Makes the ledger reject a command unless it is a retry, without changing its fingerprint. The command is safe even if
+/// its id leaves the key window between [`OldRetries::check_refused`] and its turn in the log.
+#[cold]
+pub fn disarm(command: &mut Command) {
+    command.fence(NO_OWNER);
+}
+
+impl OldRetries {
+    /// Notes a command that has gained fields. Indexes must ascend.
+    pub fn note_completed(&mut self, index: usize, sent: Box<pb::Command>) {
+        self.completed.push((index, sent));
+    }
+
+    /// Notes a [disarmed](disarm) command.
+    pub fn note_refused(&mut self, key: CommandKey, refusal: Invalid) {
+        self.refused.push((key, refusal));
+    }
+
+    /// Returns whether the request must pass [`Self::check_refused`] before it is queued.
+    pub const fn has_refused(&self) -> bool {
+        !self.refused.is_empty()
+    }
+
+    /// Checks that each refused command has an id that is in use. Another principal's use of the id counts only if the
+    /// caller may read everything, so that the response does not reveal it.
+    ///
+    /// # Errors
+    /// Returns the refusal of the first new command, or an error if the history cannot be read.
+    pub async fn check_refused(&self, reads: &Reads, history: &History, caller: &Caller) -> Result<(), ApiError> {
+        let state = reads.inspect(Consistency::Linearizable, |ledger: &Ledger| ledger.horizons().keys).await?;
+        let (horizon, last) = (state.value, state.sequence);
+        let (refused, by, reads_all) = (self.refused.clone(), caller.id(), !caller.needs_redaction());
+        let is_visible = move |origin: Origin| reads_all || [by, PrincipalId(0)].contains(&origin.by);
+        let first_new = move |reader: &HistoryReader| {
+            let mut events = EventReader::new(reader);
+            for (key, refusal) in refused {
+                // A command that waits for approval has not used its id yet, but its request has a key of its own.
+                let first = match reader.command(&key, horizon, last)? {
+                    None => reader.command(&key.of_request(by), horizon, last)?,
+                    first => first,
+                };
+                let Some(first) = first else { return Ok(Some(refusal)) };
+                if !events.record(first)?.view().origin.is_some_and(is_visible) {
+                    return Ok(Some(refusal));
+                }
+            }
+            Ok(None)
+        };
+        history.read_within(ARCHIVE_RESULT_TIMEOUT, first_new).await?.map_or(Ok(()), |refusal| Err(refusal.into()))
+    }
+
+    /// Returns whether any command has gained fields.
+    pub const fn has_completed(&self) -> bool {
+        !self.completed.is_empty()
+    }
+
+    /// Returns the form in which an earlier release logged the command with this index, if that form differs from today's.
+    pub fn old_form(&self, index: usize) -> Option<OldForm> {
+        let found = self.completed.binary_search_by_key(&index, |(index, _)| *index).ok()?;
+        let mut sent = pb::Command::clone(&self.completed[found].1);
+        // The gateways and the clients add this field for each explicit zero.
+        if let Some((clear, _)) = sent.body.as_mut().and_then(clear_field) {
+            *clear = None;
+        }
+        let command = convert::command::command(&sent).ok()?;
+        Some(OldForm { key: command.key(), fingerprint: command.fingerprint() })
+    }
+}
+
+/// A command as an earlier release logged it.
+#[derive(Debug, Clone, Copy)]
+pub struct OldForm {
+    key: CommandKey,
+    fingerprint: u64,
+}
+
+impl OldForm {
+    /// Returns whether the record at `first` can be a first attempt in an old form. After the upgrade, a command has that
+    /// form only if it resets its settings on purpose, and it is then a different command.
+    pub fn may_be_at(ledger: &Ledger, first: Sequence) -> bool {
+        first <= ledger.level_6_after()
+    }
+
+    /// Returns whether this command made the record. The record of a request for approval is its result only while the
+    /// request `is_waiting`.
+    pub fn made(self, origin: Origin, is_waiting: bool) -> bool {
+        origin.fingerprint == self.fingerprint && (origin.key == self.key || is_waiting)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use counterfoil_core::command::Proposal;
+    use counterfoil_core::reply::Summary;
+    use counterfoil_core::rules::LEVEL_NEWEST;
+    use counterfoil_core::types::{LogIndex, Stamp, Term, Timestamp};
+    use counterfoil_core::{Effects, MemoryHistory, Rejection};
+
+    #[test]
+    fn the_ledger_rejects_a_disarmed_command_whose_id_has_expired() {
+        let kind = pb::AssetKind::Currency.into();
+        let body = pb::command::Body::CreateAsset(pb::CreateAsset { asset_id: 1, code: "CHF".into(), scale: 0, kind });
+        let wire = pb::Command { id: "expired".into(), linked: false, body: Some(body) };
+        let mut command = convert::command::command(&wire).expect("a valid command");
+        let fingerprint = command.fingerprint();
+        disarm(&mut command);
+        assert_eq!(command.fingerprint(), fingerprint);
+
+        let stamp = Stamp { term: Term(1), index: LogIndex(1), time: Timestamp(1) };
+        let proposal = Proposal { level: Some(LEVEL_NEWEST), ..Proposal::new(stamp.time, vec![command]) };
+        let mut effects = Effects::default();
+        Ledger::default().apply(stamp, &proposal, &mut MemoryHistory::default(), &mut effects);
+        assert_eq!(Summary::of(effects.record(effects.record_count() - 1)).rejection, Some(Rejection::Fenced));
+    }
+}
