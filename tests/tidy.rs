@@ -1,8 +1,9 @@
 //! Source rules that the compiler does not check: the purity of the core, which code may access files or spawn threads,
-//! import cycles, the layers of crates, and the maximum file length. Each rule states its reason.
+//! import cycles, the layers of crates, the use of feature levels, and the maximum file length. Each rule states its reason.
 
 mod cycles;
 mod layers;
+mod levels;
 
 use std::fmt::Write as _;
 use std::path::{Path, PathBuf};

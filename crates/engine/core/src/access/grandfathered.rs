@@ -1,8 +1,8 @@
 //! The roles that keep their permissions of feature level 3.
 //!
-//! Level 4 requires further roles to create money (`controls.rs`). An upgrade from below that level to a later one marks the
-//! affected grants as *grandfathered*, which exempts them until they are revoked. An upgrade from level 4 marks nothing: the
-//! state does not show which grants are older, and none had these permissions at that level.
+//! Level 4 requires further roles to create money (`controls.rs`). An upgrade from below that level to level 5 marks the
+//! affected grants as *grandfathered*, which exempts them until they are revoked. Level 6 removes the marks, so this module
+//! serves only a ledger at level 5.
 
 use super::hooks::AccessHooks;
 use super::records::Grant;
@@ -42,6 +42,18 @@ impl<P: AccessHooks> LedgerOf<P> {
             self.access.grants[slot].is_grandfathered = true;
             let Grant { principal, role, over, .. } = self.access.grants[slot];
             self.access.principals[principal.0 - 1].grandfathered.insert((role, over));
+            self.access.changed.insert(principal);
+            self.touch(Table::Grant, slot);
+        }
+    }
+
+    /// Removes every mark, when the feature level is raised.
+    pub(crate) fn end_grandfathering(&mut self) {
+        let marked = self.access.grants.iter().filter(|(_, grant)| grant.is_grandfathered);
+        for slot in marked.map(|(slot, _)| slot).collect::<Vec<Slot>>() {
+            self.access.grants[slot].is_grandfathered = false;
+            let principal = self.access.grants[slot].principal;
+            self.access.principals[principal.0 - 1].grandfathered.clear();
             self.access.changed.insert(principal);
             self.touch(Table::Grant, slot);
         }

@@ -18,7 +18,7 @@ use crate::header::Header;
 use crate::rules::Rule;
 use crate::state::{RecordKey, Table};
 use crate::table::HashSeed;
-use crate::types::Timestamp;
+use crate::types::{Sequence, Timestamp};
 
 /// The types of a ledger's parts, and the hooks that this module calls.
 pub trait Parts: Sized + 'static {
@@ -50,6 +50,8 @@ pub struct LedgerOf<P: Parts> {
     pub(crate) access: P::Access,
 
     pub(crate) header: Header,
+    /// The last event before feature level 6, once the ledger is at that level.
+    pub(crate) level_6_after: Sequence,
     pub(crate) deadlines: BTreeSet<Deadline>,
     pub(crate) pieces: Pieces,
     pub(crate) undo: Undo,
@@ -73,6 +75,7 @@ impl<P: Parts> LedgerOf<P> {
             plants,
             access,
             header: Header::EMPTY,
+            level_6_after: Sequence(0),
             deadlines: BTreeSet::new(),
             pieces: Pieces::new(seed),
             undo: Undo::default(),

@@ -44,12 +44,10 @@ impl<P: Parts> LedgerOf<P> {
     /// Emits the rejection of the current command.
     pub(crate) fn reject(&mut self, reason: Rejection, cx: &mut Context<'_>) {
         let mut rejected = Rejected::from(reason);
-        if let Some(figures) = cx.explanation.of(reason) {
-            if self.has(Rule::RejectionFigures) {
-                rejected.figures = figures;
-            } else {
-                cx.effects.add_unrecorded_figures(self.next_sequence(), figures);
-            }
+        if let Some(figures) = cx.explanation.of(reason)
+            && self.has(Rule::RejectionFigures)
+        {
+            rejected.figures = figures;
         }
         self.emit(EventBody::Rejected(rejected), cx);
     }

@@ -77,6 +77,8 @@ tagged! {
         44 => TokenHolders(CommandId),
         /// What the identity provider states about a principal, as a [`SignIn`](crate::command::SignIn).
         45 => Person(PrincipalId),
+        /// The last event before feature level 6, in a ledger that was upgraded to it. The key's number is zero.
+        46 => Level6After(u8),
     }
 }
 

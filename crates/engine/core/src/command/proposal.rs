@@ -29,7 +29,7 @@ pub struct Proposal {
     pub attached: Vec<Record>,
     /// The lots that the leader derived for one of the commands. Requires feature level 4.
     pub resolved: Option<Box<ResolvedCommand>>,
-    /// The indexes of the commands whose senders do not know fine prices, in ascending order. Requires feature level 4.
+    /// The indexes of the commands whose senders did not know fine prices, in ascending order. Only old logs have any.
     pub coarse: Vec<u32>,
     /// Whether the leader may recently have been unable to commit renewals. A lease that is due is then extended once.
     /// Requires feature level 4.
@@ -249,17 +249,7 @@ pub fn append_resolved(proposal: &mut Vec<u8>, resolved: &ResolvedCommand) {
     resolved.encode(proposal);
 }
 
-/// Appends [`Proposal::coarse`] to an encoded proposal. Call it after [`append_resolved`].
-///
-/// # Panics
-/// Panics if `proposal` is too short to be an encoded proposal.
-pub fn append_coarse(proposal: &mut Vec<u8>, indexes: &[u32]) {
-    proposal[Timestamp::BYTES_MIN] |= HAS_COARSE;
-    (indexes.len() as u32).encode(proposal);
-    indexes.iter().for_each(|index| index.encode(proposal));
-}
-
-/// Sets [`Proposal::follows_stall`] and [`Proposal::lapses`] in an encoded proposal. Call it after [`append_coarse`].
+/// Sets [`Proposal::follows_stall`] and [`Proposal::lapses`] in an encoded proposal. Call it after [`append_resolved`].
 ///
 /// # Panics
 /// Panics if `proposal` is too short to be an encoded proposal.

@@ -1,7 +1,6 @@
 //! The output of applying a proposal.
 
 use super::{Event, EventBody, Origin, Posting, Record, RecordView};
-use crate::figures::Figure;
 use crate::types::{Sequence, Stamp};
 
 /// The outcome of one command.
@@ -41,8 +40,6 @@ pub struct Effects {
     starts: Vec<RecordStart>,
     events: Vec<Event>,
     postings: Vec<Posting>,
-    /// See [`Self::unrecorded_figures`]. Sorted by sequence.
-    unrecorded_figures: Vec<(Sequence, Vec<Figure>)>,
 }
 
 #[derive(Debug, Clone)]
@@ -71,19 +68,6 @@ impl Effects {
         self.starts.clear();
         self.events.clear();
         self.postings.clear();
-        self.unrecorded_figures.clear();
-    }
-
-    pub(crate) fn add_unrecorded_figures(&mut self, rejection: Sequence, figures: Vec<Figure>) {
-        self.unrecorded_figures.push((rejection, figures));
-    }
-
-    /// Returns the details of a rejection below feature level 4. Its record cannot hold them, so only the first
-    /// response has them.
-    #[must_use]
-    pub fn unrecorded_figures(&self, rejection: Sequence) -> Option<&[Figure]> {
-        let index = self.unrecorded_figures.binary_search_by_key(&rejection, |(sequence, _)| *sequence).ok()?;
-        Some(&self.unrecorded_figures[index].1)
     }
 
     /// Returns the number of records.

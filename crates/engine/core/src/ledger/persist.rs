@@ -5,7 +5,7 @@
 use super::Ledger;
 use crate::base::{
     BrokenInvariant, CaptureKey, PIECE_BYTES, Piece, PieceKey, RecordSource, SortedRecords, dense, for_each_batch,
-    keys_in, put, read_into, restore_error,
+    keys_in, put, read_into, read_value, restore_error,
 };
 use crate::books::records::{Asset, Pending};
 use crate::header::{HEADER_SLOT, Header};
@@ -161,6 +161,7 @@ impl Ledger {
             PieceKey::Volume(_) | PieceKey::Retention(_) | PieceKey::LostVolume(_) | PieceKey::Fork(_) => {
                 self.restore_archive_piece(of, bytes)
             }
+            PieceKey::Level6After(_) => read_value(bytes).map(|last| self.level_6_after = last),
             PieceKey::Profile(_)
             | PieceKey::AccountsAtClose(_)
             | PieceKey::LastTypeChange(_)

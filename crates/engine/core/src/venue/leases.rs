@@ -7,10 +7,8 @@
 //! While a connection lasts, the leader renews its lease [in memory](super::held_leases).
 //!
 //! A client that chooses its lease's id resumes the lease on a new connection. Any other lease is *anonymous*: a node
-//! assigns its id, which is the same on each connection if the client sends a client id. Without either id, the ledger
-//! must tell a reconnection from another client's arrival. A new lease therefore *supersedes* such leases of its principal
-//! and session, until they show that their clients are alive. A lease that is still superseded at its end passes its
-//! orders to the lease that superseded it.
+//! assigns its id, which is the same on each connection if the client sends a client id. Without either id, a new
+//! connection gets a new lease, and the old lease cancels its orders. Earlier levels [superseded](super::superseded_leases) it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -35,9 +33,6 @@ const GRACE_SECONDS_MAX: u32 = 10;
 
 /// The time after its end from which a lease is stale, in nanoseconds. An election takes far less.
 pub const STALE_AFTER: u64 = 10_000_000_000;
-
-/// The time for which a node may still renew the lease of a client that has fallen silent, in nanoseconds.
-const SILENT_RENEWALS: u64 = 3_000_000_000;
 
 record! {
     /// A lease that has not ended.
@@ -78,13 +73,8 @@ record! {
 }
 
 impl Lease {
-    /// Returns the successor that remains after a renewal. Only a late renewal shows that the client is alive.
-    pub(super) fn successor_after(&self, renewal: Timestamp) -> Option<Successor> {
-        self.successor.filter(|it| renewal.0.saturating_sub(it.at.0) <= SILENT_RENEWALS)
-    }
-
     /// Returns whether the lease also covers those orders of a session that belong to no lease.
-    fn covers(&self, id: LeaseId, session: SessionId) -> bool {
+    pub(super) fn covers(&self, id: LeaseId, session: SessionId) -> bool {
         self.session == session && !self.is_disabled && (id.is_anonymous() || session != SessionId(0))
     }
 }
@@ -106,7 +96,7 @@ impl Leases {
         self.by_key.range(key(0)..=key(u64::MAX)).map(|(key, lease)| (key.lease, *lease))
     }
 
-    fn anonymous(&self, account: AccountId, session: SessionId) -> Vec<(LeaseId, Lease)> {
+    pub(super) fn anonymous(&self, account: AccountId, session: SessionId) -> Vec<(LeaseId, Lease)> {
         self.of(account).filter(|(id, lease)| id.is_anonymous() && lease.covers(*id, session)).collect()
     }
 
@@ -176,21 +166,12 @@ impl<P: VenueHooks> LedgerOf<P> {
             self.remove_lease(LeaseKey { account, lease: id }, evicted.session, cx);
         }
         if before.is_none() && lease.covers(id, session) {
-            self.take_over_session(key, session, cx);
-        }
-        Ok(())
-    }
-
-    /// Makes a new lease replace its session's timer, and supersede its holder's other anonymous leases of the session.
-    fn take_over_session(&mut self, key: LeaseKey, session: SessionId, cx: &mut Context<'_>) {
-        self.stop_running_timer(key.account, session, cx);
-        for (id, older) in self.venue.terms.leases.anonymous(key.account, session) {
-            let may_be_same_client = older.holder == cx.caller && !id.is_of_client() && !key.lease.is_of_client();
-            if id != key.lease && may_be_same_client {
-                let superseded = Lease { successor: Some(Successor { lease: key.lease, at: self.time() }), ..older };
-                self.store_lease(LeaseKey { lease: id, ..key }, Some(superseded));
+            self.stop_running_timer(account, session, cx);
+            if !self.has(Rule::LeasesNeverSuperseded) {
+                self.supersede_leases(key, session, cx);
             }
         }
+        Ok(())
     }
 
     /// Disables a session's anonymous leases until their next renewals. They stand for the session's timer.
@@ -198,14 +179,6 @@ impl<P: VenueHooks> LedgerOf<P> {
         for (id, lease) in self.venue.terms.leases.anonymous(account, session) {
             let lease = if lease.is_held { lease.lapsed(lease.end_after(self.time())) } else { lease };
             self.publish_lease(LeaseKey { account, lease: id }, Lease { is_disabled: true, ..lease }, cx);
-        }
-    }
-
-    /// Notes that a lease's client is alive, so no other lease supersedes it.
-    pub(super) fn confirm_lease(&mut self, account: AccountId, id: LeaseId) {
-        let key = LeaseKey { account, lease: id };
-        if let Some(&lease) = self.venue.terms.leases.by_key.get(&key).filter(|lease| lease.successor.is_some()) {
-            self.store_lease(key, Some(Lease { successor: None, ..lease }));
         }
     }
 
@@ -300,23 +273,6 @@ impl<P: VenueHooks> LedgerOf<P> {
         self.remove_lease(key, lease.session, cx);
     }
 
-    /// Passes the orders of a superseded lease to its successor. Returns `false` if there is none, or it has ended.
-    fn hand_over(&mut self, account: AccountId, id: LeaseId, lease: Lease) -> bool {
-        let leases = &self.venue.terms.leases;
-        let is_alive = |heir: &LeaseId| {
-            leases.by_key.get(&LeaseKey { account, lease: *heir }).is_some_and(|it| it.covers(*heir, lease.session))
-        };
-        let Some(heir) = lease.successor.map(|it| it.lease).filter(is_alive).filter(|_| !lease.is_disabled) else {
-            return false;
-        };
-        for order in leases.orders.orders(account, id).collect::<Vec<_>>() {
-            self.venue.terms.leases.orders.remove(account, order);
-            self.venue.terms.leases.orders.insert(account, heir, order);
-            self.store_term(TermsKey::LeaseOf(order), Some(heir));
-        }
-        true
-    }
-
     /// Moves a lease's times, when the ledger's time is set back.
     pub(crate) fn move_lease(&mut self, account: AccountId, id: LeaseId, moved: impl Fn(Timestamp) -> Timestamp) {
         let key = LeaseKey { account, lease: id };
@@ -344,7 +300,7 @@ impl<P: VenueHooks> LedgerOf<P> {
         self.emit(EventBody::SessionTimerSet(set), cx);
     }
 
-    fn store_lease(&mut self, key: LeaseKey, lease: Option<Lease>) {
+    pub(super) fn store_lease(&mut self, key: LeaseKey, lease: Option<Lease>) {
         self.index_lease(key, lease);
         self.store_term(TermsKey::Lease(key), lease);
     }
@@ -405,7 +361,7 @@ mod tests {
     #[test]
     fn only_a_superseded_lease_makes_room_at_the_limit() {
         let mut exchange = Exchange::new();
-        exchange.raise();
+        exchange.raise_to(Rule::LeasesNeverSuperseded.since() - 1);
         let [first, second, third] = [1, 2, 3].map(LeaseId::anonymous);
         exchange.propose(false, (2..LEASES_MAX as u64).map(|id| grant(LeaseId(id), 5)).collect());
         for lease in [first, second, third] {

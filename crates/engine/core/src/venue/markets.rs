@@ -206,12 +206,6 @@ impl<P: VenueHooks> LedgerOf<P> {
         self.venue.markets.find(market).map_or(0, |entry| entry.price_decimals)
     }
 
-    /// Returns the markets that have [`Self::price_decimals`], in no particular order. The list only grows.
-    #[must_use]
-    pub fn fine_markets(&self) -> &[MarketId] {
-        &self.venue.terms.fine_markets
-    }
-
     /// Returns the number by which a market's price × quantity is divided to give quote units.
     #[must_use]
     pub fn notional_divisor(&self, market: MarketId) -> Option<u64> {
@@ -320,7 +314,6 @@ impl Venue {
         entry.price_decimals = decimals;
         entry.base_unit *= 10_u64.pow(decimals.into());
         entry.fractions = Steps { tick: entry.market.tick, lot: entry.market.lot }.give_fractions(entry.base_unit);
-        self.terms.fine_markets.push(entry.market.id);
     }
 
     /// Returns the slot of a market that accepts orders.

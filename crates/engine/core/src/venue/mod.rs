@@ -60,6 +60,7 @@ mod search;
 mod sessions;
 mod settle;
 mod stops;
+mod superseded_leases;
 mod suspension;
 mod tags;
 mod terms;

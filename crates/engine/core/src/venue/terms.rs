@@ -31,8 +31,6 @@ pub struct TradingTerms {
     pub(super) quote_protections: QuoteProtections,
     /// The markets whose bulk cancellation still has orders to cancel.
     pub(super) bulk_cancellations: BTreeSet<MarketId>,
-    /// The markets whose prices have further decimal places.
-    pub(super) fine_markets: Vec<MarketId>,
     /// The self-trade group of each account that has one.
     pub(super) groups: BTreeMap<AccountId, Code>,
     /// The protection of each protected order that waits for its stop or for an auction.

@@ -45,6 +45,10 @@ impl Access {
         self.old_grants.clone_from(&self.grants);
     }
 
+    pub fn end_grandfathering(&mut self) {
+        self.old_grants.clear();
+    }
+
     fn is_own_session(&self, caller: PrincipalId, body: &Body) -> bool {
         let owner = match body {
             Body::AddToken(new) => new.parent.and(self.id(new.principal)),

@@ -103,8 +103,9 @@ impl Model {
         }
         let mut stopped = None;
         if before.is_none() && lease.stands_for(account, session) {
+            let supersedes = self.level < 6 && !id.is_of_client();
             let own = self.leases.iter_mut().filter(|it| it.id.is_anonymous() && it.holder == lease.holder);
-            let own = own.filter(|it| !it.id.is_of_client() && !id.is_of_client());
+            let own = own.filter(|it| supersedes && !it.id.is_of_client());
             for older in own.filter(|it| it.stands_for(account, session)) {
                 (older.superseded_at, older.successor) = (Some(now), id);
             }

@@ -326,8 +326,11 @@ impl Model {
     /// Raises the feature level. Returns the events of the upgrade.
     pub fn raise(&mut self, to: u32) -> Vec<EventBody> {
         let from = std::mem::replace(&mut self.level, to);
-        if from < 4 && to >= 5 {
+        if from < 4 && to == 5 {
             self.access.grandfather();
+        }
+        if to >= 6 {
+            self.access.end_grandfathering();
         }
         if from < 4 {
             self.opened_since_close = Some(BTreeSet::new());
