@@ -66,10 +66,7 @@ pub struct Connection {
     #[arg(long, global = true, help_heading = CONNECTION, visible_alias = "connect-timeout", value_name = "DURATION")]
     #[arg(value_parser = notation::within(TimeUnit::Milliseconds, 1..=60_000_u64))]
     pub connect_timeout_ms: Option<u64>,
-    /// Whether prices reach the user's program as integers, without a declaration that it knows their decimal places.
-    #[arg(skip)]
-    pub may_misread_prices: bool,
-    /// The API level that the user has declared. Only `ctl` has one: the other tools interpret responses themselves.
+    /// The lowest feature level that the user's script requires. Only `ctl` has one.
     #[arg(skip)]
     pub api_level: Option<ApiLevel>,
 }
@@ -115,7 +112,6 @@ impl Connection {
         let identity = self.identity.with_profile()?;
         let timeouts = ConnectionOptions { connect_timeout: self.connect_timeout(), ..ConnectionOptions::default() };
         let client = Client::over_with(identity.dial()?, endpoints, options, timeouts)?.with_api_level(self.api_level);
-        let client = if self.may_misread_prices { client } else { client.with_fine_prices() };
         let client = identity.parsed_cluster_id()?.into_iter().fold(client, Client::with_cluster_id);
         let client = identity.parsed_ledger_id()?.into_iter().fold(client, Client::with_ledger_id);
         Ok(identity.checked_token()?.into_iter().try_fold(client, Client::with_token)?)

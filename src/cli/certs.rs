@@ -128,8 +128,8 @@ pub fn access_instructions(config: &Config, name: &str) -> String {
     format!(
         "`counterfoil certs client {name}` issues a certificate for this name. {authority}. If the CA \
          is lost, run the same command in an empty directory to create a new CA, and set tls.client_ca_file to its \
-         client-ca.pem. Setting cluster.administrator has no effect here. Then review `counterfoil ctl access list`: \
-         a later revocation or suspension that is not listed above is undone."
+         client-ca.pem. Then review `counterfoil ctl access list`: \
+         a revocation that no backup has is undone."
     )
 }
 

@@ -1,6 +1,6 @@
 //! `counterfoil demo`: loads the demo data of `dev` into another cluster, and runs the demo traders there.
 
-use counterfoil_client::{Client, api, calendar, id_to_bytes, random_id};
+use counterfoil_client::{Client, api, id_to_bytes, random_id};
 use counterfoil_devcluster::demo;
 
 use super::args::Connection;
@@ -52,23 +52,11 @@ pub async fn schedule_daily_close(client: &Client) -> Result<(), CliError> {
         periods: vec![api::TradingPeriod { open_minute: 0, close_minute: 24 * 60 }],
         ..Default::default()
     };
-    let mut changes = Vec::new();
-    if client.get_status(api::GetStatusRequest::default()).await?.feature_level
-        < crate::core::rules::RUNNING_CALENDARS_SINCE
-    {
-        changes = calendar::changes(&hours, jiff::Timestamp::now(), None)
-            .map_err(|error| CliError::Failed(Box::new(error)))?;
-    }
     for market_id in demo::MARKETS {
         let key = Some(api::get_market_request::Key::MarketId(market_id));
         let market = client.get_market(api::GetMarketRequest { key, consistency: None }).await?.market;
         if market.is_some_and(|market| market.schedule.is_empty() && !market.delisted) {
-            let set = api::SetTradingHours {
-                market_id,
-                changes: changes.clone(),
-                calendar: Some(hours.clone()),
-                clear: None,
-            };
+            let set = api::SetTradingHours { market_id, calendar: Some(hours.clone()), ..Default::default() };
             let body = Some(api::command::Body::SetTradingHours(Box::new(set)));
             client.execute(api::Command { id: id_to_bytes(random_id()), linked: false, body }).await?;
         }

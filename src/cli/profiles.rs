@@ -3,7 +3,6 @@
 //! ```toml
 //! [books]
 //! endpoint = ["10.0.0.1:7400", "10.0.0.2:7400"]
-//! api_level = 5
 //! ca_file = "/home/ann/books/node-ca.pem"
 //! certificate_file = "/home/ann/books/ann.pem"
 //! key_file = "/home/ann/books/ann-key.pem"

@@ -47,8 +47,8 @@ choices! {
     Slow,
     /// Repeatedly close the connections between nodes
     Break,
-    /// Do a rolling upgrade from --old-binary to this build, a rollback and a second upgrade; then raise the feature
-    /// level and kill all nodes
+    /// Do a rolling upgrade from --old-binary to this build with the feature level held, a rollback, and an upgrade
+    /// without the hold; then wait for the level to rise and kill all nodes
     Upgrade,
     /// Inject every fault that the target supports, except the upgrade, in random order
     All,

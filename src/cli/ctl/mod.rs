@@ -22,7 +22,6 @@ use self::trading::{book, fee_tier, market, order, position, quote, trade};
 use super::args::Connection;
 use super::error::CliError;
 use super::process::block_on;
-use super::terminal::warn;
 use crate::proto::api_level::{self, ApiLevel};
 
 /// Places `--output` after a subcommand's own options in the help.
@@ -42,13 +41,11 @@ pub struct Args {
     /// Output format
     #[arg(long, ignore_case = true, value_enum, global = true, display_order = OUTPUT_ORDER, default_value_t)]
     output: Output,
-    /// With JSON output, include the markets that have --price-decimals. Your program must add a market's
-    /// `price_decimals` to the scale of its prices
-    #[arg(long, global = true, display_order = OUTPUT_ORDER)]
-    fine_prices: bool,
-    /// API level that your script was written for, which fixes the defaults: 5 for new scripts, or 3 for those of
-    /// version 0.2.0 [default: the meanings of version 0.3.0]
-    #[arg(long, global = true, display_order = OUTPUT_ORDER, env = api_level::VARIABLE, value_name = "LEVEL")]
+    /// Has no effect
+    #[arg(long = "fine-prices", global = true, hide = true)]
+    _fine_prices: bool,
+    /// Lowest feature level that the cluster must have
+    #[arg(long, global = true, hide = true, env = api_level::VARIABLE, value_name = "LEVEL")]
     api_level: Option<String>,
     #[command(subcommand)]
     noun: Option<Noun>,
@@ -159,9 +156,8 @@ pub fn run(args: Args, program: fn() -> clap::Command) -> Result<(), CliError> {
             Noun::Logout => return login::logout(&args.connection),
             noun => noun,
         };
-        let may_misread_prices = matches!(args.output, Output::Json | Output::Protojson) && !args.fine_prices;
         let api_level = declared_level(args.api_level.as_deref(), &args.connection)?;
-        let connection = Connection { may_misread_prices, api_level, ..args.connection };
+        let connection = Connection { api_level, ..args.connection };
         let context = &mut Context::new(connection, args.output)?;
         let done = match noun {
             Noun::Asset(verb) => asset::run(context, verb).await,
@@ -192,9 +188,6 @@ pub fn run(args: Args, program: fn() -> clap::Command) -> Result<(), CliError> {
             Noun::Archive(verb) => archive::run(context, verb).await,
             Noun::Backup(verb) => backup::run(context, verb).await,
         };
-        for warning in context.client.warnings() {
-            warn(&format!("warning: {warning}"));
-        }
         done.map_err(|error| options::named(error, program()))?;
         context.write_workbook()
     })

@@ -73,7 +73,7 @@ async fn dev(args: Args) -> Result<(), CliError> {
         settings.push(format!("console.cors_origins={}", toml::Value::from(args.cors_origins.clone())));
     }
     if args.listen.is_some_and(|address| !address.is_loopback()) {
-        settings.push("console.unprotected=true".to_owned());
+        settings.push("node.unprotected=true".to_owned());
     } else if args.traders {
         // A node accepts this key only with a loopback address.
         settings.push(format!("console.demo_accounts={:?}", demo::VISITOR_ACCOUNTS));

@@ -5,12 +5,10 @@ use bytes::Bytes;
 use super::accounts;
 use super::arguments::bound;
 use crate::cli::ctl::base::keys::user_data;
-use crate::cli::ctl::base::options::is_typed;
 use crate::cli::ctl::base::values::{new_id, parse, positive};
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, print, words};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, cleared, print, words};
 use crate::cli::table::Table;
 use crate::client::{accounting, api, id_to_hex};
-use crate::proto::api_level::Change;
 
 /// The value that removes a trading limit.
 const NO_LIMIT: &str = "none";
@@ -71,7 +69,7 @@ pub enum Verb {
     /// Close an account permanently; all its balances must be zero
     Close(StateChange),
     /// Set an account's trading limits for one asset. Each limit is a decimal amount of that asset, or `none` to remove
-    /// it. An omitted limit stays as it is; below API level 5, a limit that is omitted or 0 is removed
+    /// it. An omitted limit stays as it is
     SetLimits {
         /// Account name or number
         account: Account,
@@ -79,15 +77,15 @@ pub enum Verb {
         #[arg(long)]
         asset: String,
         /// Maximum amount that one order may reserve; a buy reserves the quote asset, a sell the base asset
-        #[arg(long, default_value = "0", hide_default_value = true)]
-        order_max: String,
+        #[arg(long)]
+        order_max: Option<String>,
         /// Maximum total amount that the account may have reserved, including a new order; checked when an order is
         /// placed or increased
-        #[arg(long, default_value = "0", hide_default_value = true)]
-        open_max: String,
+        #[arg(long)]
+        open_max: Option<String>,
         /// Maximum position: the account's balance plus the quantity that its open orders would buy
-        #[arg(long, default_value = "0", hide_default_value = true)]
-        position_max: String,
+        #[arg(long)]
+        position_max: Option<String>,
         #[command(flatten)]
         key: Key,
     },
@@ -104,8 +102,7 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Set an account's limits for an asset, and whether it may receive the asset. An omitted setting stays as it
-    /// is; below API level 5, an omitted --credit-limit is 0 and the asset is allowed
+    /// Set an account's limits for an asset, and whether it may receive the asset. An omitted setting stays as it is
     SetAsset {
         /// Account name or number
         account: Account,
@@ -121,8 +118,8 @@ pub enum Verb {
         allow: bool,
         /// Credit limit: how far below zero the available balance may go, as a decimal amount of the asset. An issuer
         /// and an asset or expense account have no limit until one is set
-        #[arg(long, default_value = "0", hide_default_value = true)]
-        credit_limit: String,
+        #[arg(long)]
+        credit_limit: Option<String>,
         /// With true, the account may go below zero in this asset without a limit; with false, even a credit limit of 0
         /// applies [default: unchanged; initially true for an issuer]
         #[arg(long, value_name = "BOOLEAN")]
@@ -179,11 +176,10 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Close(change) => set_state(context, change, api::AccountState::Closed).await,
         Verb::SetLimits { account, asset, order_max, open_max, position_max, key } => {
             let asset = context.names.asset(&asset).await?;
-            let has_presence = context.has(Change::FieldPresence);
-            let limit = |option: &'static str, text: &str| match text {
-                NO_LIMIT => Ok(0),
-                _ if has_presence && is_typed(option) => positive(option, text, asset.scale),
-                _ => parse(option, text, asset.scale),
+            let is_removed = |text: &Option<String>| text.as_deref() == Some(NO_LIMIT);
+            let limit = |option, text: &Option<String>| match text {
+                Some(amount) if !is_removed(text) => positive(option, amount, asset.scale),
+                _ => Ok(0),
             };
             let limits = api::TradingLimits {
                 order_max: limit("--order-max", &order_max)?,
@@ -191,16 +187,16 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 position_max: limit("--position-max", &position_max)?,
             };
             let clear = api::ClearedSettings {
-                order_max: order_max == NO_LIMIT,
-                open_max: open_max == NO_LIMIT,
-                position_max: position_max == NO_LIMIT,
+                order_max: is_removed(&order_max),
+                open_max: is_removed(&open_max),
+                position_max: is_removed(&position_max),
                 ..Default::default()
             };
             let set = api::SetTradingLimits {
                 account_id: context.account(&account).await?,
                 asset_id: asset.asset_id,
                 limits: Some(limits),
-                clear: context.cleared(clear),
+                clear: cleared(clear),
             };
             context.execute(key, api::command::Body::SetTradingLimits(set)).await
         }
@@ -211,10 +207,9 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::SetAsset { account, asset, forbid, allow, credit_limit, may_issue, balance_max, reset_omitted, key } => {
             let asset = context.names.asset(&asset).await?;
-            let credit_limit =
-                is_typed("--credit-limit").then_some(parse("--credit-limit", &credit_limit, asset.scale)?);
+            let credit_limit = credit_limit.map(|text| parse("--credit-limit", &text, asset.scale)).transpose()?;
             let has_terms = credit_limit.is_some() || may_issue.is_some() || balance_max.is_some();
-            let keeps_allowed = has_terms && !allow && !reset_omitted && context.has(Change::FieldPresence);
+            let keeps_allowed = has_terms && !allow && !reset_omitted;
             let clear =
                 api::ClearedSettings { allowed: forbid, credit_limit: credit_limit == Some(0), ..Default::default() };
             let terms = api::SetAccountAsset {
@@ -222,7 +217,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
                 asset_id: asset.asset_id,
                 allowed: !forbid && !keeps_allowed,
                 credit_limit: credit_limit.unwrap_or(0),
-                clear: context.cleared(clear).filter(|_| !reset_omitted),
+                clear: cleared(clear).filter(|_| !reset_omitted),
                 may_issue,
                 reset_omitted,
                 balance_max: balance_max.map(|text| bound("--balance-max", &text, asset.scale)).transpose()?,

@@ -1,14 +1,10 @@
 //! `ctl asset`: creates and shows assets.
 
-use std::io::IsTerminal as _;
-
-use crate::cli::ctl::base::options::is_typed;
 use crate::cli::ctl::base::values::new_id;
 use crate::cli::ctl::base::words::{self, AssetKind};
 use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, ListArgs};
 use crate::cli::table::Table;
 use crate::client::api;
-use crate::proto::api_level::Change;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -20,9 +16,9 @@ pub enum Verb {
         /// Unique asset code, such as USD or BOLT-M6: 1 to 24 ASCII characters without spaces
         #[arg(long)]
         code: String,
-        /// Number of decimal places (0 to 12), such as 2 for a currency with cents; cannot be changed later. On a
-        /// terminal, a currency requires this option
-        #[arg(long, value_name = "COUNT", default_value_t = 0)]
+        /// Number of decimal places (0 to 12), such as 2 for a currency with cents; cannot be changed later. A
+        /// currency requires it, unless ISO 4217 gives it no decimal places, like JPY [default for other kinds: 0]
+        #[arg(long, value_name = "COUNT", default_value_t = 0, hide_default_value = true)]
         scale: u32,
         /// Kind of asset
         #[arg(long, ignore_case = true, value_enum)]
@@ -44,27 +40,8 @@ pub enum Verb {
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
         Verb::Create { asset_id, code, scale, kind, key } => {
-            let wants_cents = !is_typed("--scale") && kind == AssetKind::Currency;
-            // Released scripts rely on the default, so only a person at a terminal is stopped.
-            let is_interactive = std::io::stdin().is_terminal() && std::io::stdout().is_terminal();
-            if wants_cents && is_interactive && context.has(Change::CurrencyScaleRequired) {
-                let reason = "is required for a currency, because it cannot be changed later: use 2 for cents, or 0";
-                return Err(CliError::usage("--scale", reason.to_owned()));
-            }
-            let asset = api::CreateAsset {
-                asset_id: new_id("--asset-id", asset_id)?,
-                code: code.clone(),
-                scale,
-                kind: kind.into(),
-            };
-            context.execute(key, api::command::Body::CreateAsset(asset)).await?;
-            if wants_cents {
-                eprintln!(
-                    "counterfoil: {code} has no decimal places because --scale was not given, and this cannot be changed; \
-                     use --scale 2 to create a currency with cents"
-                );
-            }
-            Ok(())
+            let asset = api::CreateAsset { asset_id: new_id("--asset-id", asset_id)?, code, scale, kind: kind.into() };
+            context.execute(key, api::command::Body::CreateAsset(asset)).await
         }
         Verb::Get { asset, fresh } => {
             let response = context.names.get_asset(&asset, fresh.consistency()).await?;

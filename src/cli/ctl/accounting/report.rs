@@ -10,8 +10,6 @@ use crate::cli::ctl::base::words::{DateBasis, Grouping};
 use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Output, PageArgs, print, warn};
 use crate::client::accounting::{self, STATEMENT_COLUMNS, TRIAL_BALANCE_COLUMNS};
 use crate::client::api;
-use crate::client::stock::has_value_in_books;
-use crate::proto::api_level::Change;
 
 /// The number of rows per page of a trial balance, for which the API allows more than for other lists.
 const TRIAL_BALANCE_PAGE_SIZE: u32 = 10_000;
@@ -46,7 +44,7 @@ pub struct TrialBalance {
     /// Include rows whose balance is zero
     #[arg(long)]
     include_zero: bool,
-    /// Leave out the value of stock and the cost of goods sold, as API level 3 always does
+    /// Leave out the value of stock and the cost of goods sold
     #[arg(long)]
     no_stock_value: bool,
     #[command(flatten)]
@@ -109,14 +107,13 @@ async fn trial_balance(context: &mut Context, args: TrialBalance, income_stateme
     if args.depth.is_some() && grouping != Grouping::Prefix {
         return Err(CliError::usage("--depth", "requires --by prefix"));
     }
-    let wants_stock_value = !args.no_stock_value && context.has(Change::StockValueInReports);
     let query = api::GetTrialBalanceRequest {
         through_date: args.selection.through.clone().unwrap_or_default(),
         basis: args.selection.basis.into(),
         grouping: grouping.into(),
         from_date: args.selection.from.clone().unwrap_or_default(),
         income_statement,
-        include_stock_value: wants_stock_value && has_value_in_books(&context.client).await?,
+        include_stock_value: !args.no_stock_value,
         name_prefix: args.prefix.clone().unwrap_or_default(),
         depth: args.depth.unwrap_or(0),
         asset_id: context.asset_id(args.selection.asset.as_deref()).await?,
@@ -141,9 +138,6 @@ async fn trial_balance(context: &mut Context, args: TrialBalance, income_stateme
             let prefix = args.prefix.as_ref().map(|prefix| format!(" of {prefix}")).unwrap_or_default();
             let report = if income_statement { "income statement" } else { "trial balance" };
             args.selection.print_title(context, &format!("{report}{prefix}"), response.position)?;
-            for sequence in &response.inferred_closing_entries {
-                warn(&format!("the unmarked entry at sequence {sequence} is omitted as a closing entry"));
-            }
         }
         print_trial_balance(context, response, grouping, income_statement).await
     };

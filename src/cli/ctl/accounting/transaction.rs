@@ -10,9 +10,8 @@ use super::transaction_output::{
 };
 use crate::cli::ctl::base::keys::{command_id, text_key};
 use crate::cli::ctl::base::words::EntrySide;
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, PageArgs};
-use crate::client::notation::TimeUnit;
-use crate::client::{ClientError, api, id_to_bytes, key_to_bytes, notation, rejections};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, PageArgs, lifetime};
+use crate::client::{ClientError, api, id_to_bytes, key_to_bytes, rejections};
 use api::command::Body;
 
 /// The number of hexadecimal digits in a printed id.
@@ -178,10 +177,6 @@ pub struct Holds {
     side: Option<EntrySide>,
     #[command(flatten)]
     list: ListArgs,
-}
-
-fn lifetime(text: &str) -> Result<u32, notation::NotationError> {
-    notation::within(TimeUnit::Seconds, 1..=u32::MAX)(text)
 }
 
 impl Reference {

@@ -8,7 +8,6 @@ use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Expiry,
 use crate::cli::table::{Facts, Table, amount, nonzero, time};
 use crate::client::{api, id_to_hex};
 use crate::core::types::CommandId;
-use crate::proto::api_level::Change;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -137,7 +136,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
         Verb::Create(create) => {
             let asset = context.names.asset(&create.asset).await?;
-            let (expires_at, expires_after_seconds) = create.expiry.fields(&context.client).await?;
+            let (expires_at, expires_after_seconds) = create.expiry.fields();
             let transfer = api::Transfer {
                 debit_account_id: context.account(&create.debit).await?,
                 credit_account_id: context.account(&create.credit).await?,
@@ -158,8 +157,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::Post { transfer, amount, key } => {
             let amount = transfer.amount(context, amount.as_deref()).await?;
-            let full_amount = amount == 0 && context.has(Change::FieldPresence);
-            let post = api::PostPending { transfer_id: transfer.id(), amount, full_amount };
+            let post = api::PostPending { transfer_id: transfer.id(), amount, full_amount: amount == 0 };
             context.execute(key, api::command::Body::PostPending(post)).await
         }
         Verb::Void { transfer, key } => {
@@ -191,8 +189,12 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
 
 async fn reverse(context: &mut Context, original: &Reference, part: Option<&str>, key: Key) -> Result<(), CliError> {
     let amount = original.amount(context, part).await?;
-    let full_amount = amount == 0 && context.has(Change::FieldPresence);
-    let request = api::RefundTransferRequest { transfer_id: original.id(), amount, full_amount, ..Default::default() };
+    let request = api::RefundTransferRequest {
+        transfer_id: original.id(),
+        amount,
+        full_amount: amount == 0,
+        ..Default::default()
+    };
     context.operate(&key, request, &[("transfer_id", "TRANSFER")]).await.map(drop)
 }
 

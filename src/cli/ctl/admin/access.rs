@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::audit;
-use crate::cli::ctl::base::{Account, CliError, Context, Key, PageArgs, print, rejection, warn, words};
+use crate::cli::ctl::base::{Account, CliError, Context, Key, PageArgs, print, rejection, values, words};
 use crate::cli::table::{Table, list, time};
 use crate::client::api::command::Body;
 use crate::client::format::escape_hidden;
@@ -58,12 +58,11 @@ pub enum Verb {
     Token {
         /// Name of the principal that the token authenticates; it must have, or have had, a role
         name: String,
-        /// Lifetime of the token, such as 1h or 30d; a bare number is in days [default: no expiry]
+        /// Lifetime of the token, such as 1h or 30d [default: no expiry]
         #[arg(long, value_name = "DURATION", value_parser = lifetime)]
-        expires_in: Option<Lifetime>,
+        expires_in: Option<Duration>,
     },
     /// Revoke an access token
-    #[command(alias = "end-token")]
     RevokeToken {
         /// Token id, as shown by `ctl access list`, or the token itself
         // The field must not be named `token`: clap would merge it with the global `--token` option.
@@ -80,19 +79,13 @@ pub enum Verb {
 /// The longest lifetime of a token: 100 years.
 const LIFETIME_MAX: Duration = Duration::from_secs(36_500 * 24 * 60 * 60);
 
-/// A token's lifetime, as the user typed it.
-#[derive(Debug, Clone)]
-pub struct Lifetime {
-    duration: Duration,
-    text: String,
-}
-
-fn lifetime(text: &str) -> Result<Lifetime, String> {
+fn lifetime(text: &str) -> Result<Duration, String> {
+    values::require_unit(text)?;
     let duration = notation::duration(text, TimeUnit::Days).map_err(|error| error.to_string())?;
     if !(Duration::from_secs(1)..=LIFETIME_MAX).contains(&duration) {
         return Err("must be between 1s and 36500d".to_owned());
     }
-    Ok(Lifetime { duration, text: text.to_owned() })
+    Ok(duration)
 }
 
 /// A principal, a role and the role's scope.
@@ -214,12 +207,8 @@ async fn report_suspension(context: &Context, name: &str, result: &api::CommandR
     }
 }
 
-async fn token(context: &mut Context, principal: String, lifetime: Option<Lifetime>) -> Result<(), CliError> {
-    // Everywhere else, a bare --expires-in is in seconds.
-    if let Some(Lifetime { text, .. }) = lifetime.as_ref().filter(|it| notation::is_bare(&it.text)) {
-        warn(&format!("warning: for a token, --expires-in {text} means {text} days; write {text}d or {text}s"));
-    }
-    let token = NewToken::generate(principal, lifetime.map(|it| it.duration));
+async fn token(context: &mut Context, principal: String, lifetime: Option<Duration>) -> Result<(), CliError> {
+    let token = NewToken::generate(principal, lifetime);
     let result = context.client.execute(token.command).await?;
     match result.rejection() {
         _ if result.rejection == 0 => print(&token.text),
@@ -298,14 +287,12 @@ mod tests {
 
     #[test]
     fn the_id_of_a_token_to_revoke_does_not_replace_the_callers_token() {
-        for name in ["revoke-token", "end-token"] {
-            let arguments = ["counterfoil", "ctl", "--token", "cf_1_2", "access", name, "1f"];
-            let matches = Cli::command().try_get_matches_from(arguments).expect("valid arguments");
-            let ctl = matches.subcommand_matches("ctl").expect("ctl");
-            let revoke = ctl.subcommand_matches("access").and_then(|access| access.subcommand_matches("revoke-token"));
-            let token_id = revoke.expect("revoke-token").get_one::<String>("token_id");
-            assert_eq!(token_id.map(String::as_str), Some("1f"));
-            assert_eq!(ctl.get_one::<String>("token").map(String::as_str), Some("cf_1_2"));
-        }
+        let arguments = ["counterfoil", "ctl", "--token", "cf_1_2", "access", "revoke-token", "1f"];
+        let matches = Cli::command().try_get_matches_from(arguments).expect("valid arguments");
+        let ctl = matches.subcommand_matches("ctl").expect("ctl");
+        let revoke = ctl.subcommand_matches("access").and_then(|access| access.subcommand_matches("revoke-token"));
+        let token_id = revoke.expect("revoke-token").get_one::<String>("token_id");
+        assert_eq!(token_id.map(String::as_str), Some("1f"));
+        assert_eq!(ctl.get_one::<String>("token").map(String::as_str), Some("cf_1_2"));
     }
 }

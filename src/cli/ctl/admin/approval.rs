@@ -19,7 +19,8 @@ pub enum Verb {
     Decline(Decide),
     /// Show which commands require approval
     Policy,
-    /// Replace the policy. Changes of access always require approval, and a second administrator must approve this one
+    /// Add to the policy; an omitted setting stays as it is. Changes of access always require approval, and a second
+    /// administrator must approve this one
     Require(Require),
     /// Disable approvals. A second administrator must approve this
     Disable(Key),
@@ -52,12 +53,15 @@ pub struct Require {
     #[arg(long, value_name = "ASSET=AMOUNT", value_parser = threshold)]
     payments_above: Vec<(String, String)>,
     /// Exempt this principal, such as a payment service, from --payments-above (repeatable)
-    #[arg(long, value_name = "NAME", requires = "payments_above")]
+    #[arg(long, value_name = "NAME")]
     automated_payer: Vec<String>,
-    /// Lifetime of a request, such as 8h or 7d; a bare number is in seconds [default: 24h]
+    /// Lifetime of a request, such as 8h or 7d; a bare number is in seconds [default: unchanged; initially 24h]
     #[arg(long, value_name = "DURATION")]
     #[arg(value_parser = notation::within(TimeUnit::Seconds, 1..=ApprovalPolicy::LIFETIME_MAX))]
     expires_in: Option<u32>,
+    /// Replace the whole policy: remove every kind, threshold and exemption that is omitted
+    #[arg(long)]
+    reset_omitted: bool,
     #[command(flatten)]
     key: Key,
 }
@@ -85,21 +89,26 @@ fn set_policy(policy: api::ApprovalPolicy) -> Body {
 }
 
 async fn require(context: &mut Context, args: Require) -> Result<(), CliError> {
-    let mut payment_thresholds = Vec::new();
+    let mut policy = if args.reset_omitted { api::ApprovalPolicy::default() } else { stored_policy(context).await? };
+    policy.access_changes = true;
+    policy.forced_postings |= args.forced_postings;
+    policy.trade_corrections |= args.trade_corrections;
+    policy.credit_limits |= args.credit_limits;
+    policy.lifetime_seconds = args.expires_in.unwrap_or(policy.lifetime_seconds);
+
+    let mut thresholds = Vec::new();
     for (asset, amount) in &args.payments_above {
         let asset = context.names.asset(asset).await?;
         let amount = values::parse("--payments-above", amount, asset.scale)?;
-        payment_thresholds.push(api::PaymentThreshold { asset_id: asset.asset_id, amount });
+        thresholds.push(api::PaymentThreshold { asset_id: asset.asset_id, amount });
     }
-    let policy = api::ApprovalPolicy {
-        access_changes: true,
-        forced_postings: args.forced_postings,
-        trade_corrections: args.trade_corrections,
-        credit_limits: args.credit_limits,
-        payment_thresholds,
-        automated_payers: args.automated_payer,
-        lifetime_seconds: args.expires_in.unwrap_or(0),
-    };
+    policy.payment_thresholds.retain(|kept| thresholds.iter().all(|new| new.asset_id != kept.asset_id));
+    policy.payment_thresholds.extend(thresholds);
+    for payer in args.automated_payer {
+        if !policy.automated_payers.contains(&payer) {
+            policy.automated_payers.push(payer);
+        }
+    }
     context.execute(args.key, set_policy(policy)).await
 }
 
@@ -127,10 +136,14 @@ async fn print_requests(context: &mut Context, response: &api::ListApprovalReque
     context.print(table).await
 }
 
-async fn show_policy(context: &Context) -> Result<(), CliError> {
+async fn stored_policy(context: &Context) -> Result<api::ApprovalPolicy, CliError> {
     let page = Some(api::Page { size: 1, ..api::Page::default() });
     let response = context.client.list_approval_requests(api::ListApprovalRequestsRequest { page }).await?;
-    let policy = response.policy.unwrap_or_default();
+    Ok(response.policy.unwrap_or_default())
+}
+
+async fn show_policy(context: &Context) -> Result<(), CliError> {
+    let policy = stored_policy(context).await?;
     if context.printed_json(&policy)? {
         return Ok(());
     }

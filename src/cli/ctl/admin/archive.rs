@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::cli::ctl::base::words::or_none;
-use crate::cli::ctl::base::{CliError, Context, Key, print, warn};
+use crate::cli::ctl::base::{CliError, Context, Key, print, values};
 use crate::cli::table::{Facts, list, nonzero, time};
 use crate::client::backups::describe_scrub;
 use crate::client::format::{bytes, duration};
@@ -19,7 +19,7 @@ pub enum Verb {
     KeyWindow {
         /// Minimum time to remember an id, such as 30d or 12h (at least 10s), or "unlimited", the initial setting
         #[arg(value_name = "DURATION", value_parser = key_window)]
-        window: KeyWindow,
+        window: u32,
         #[command(flatten)]
         key: Key,
     },
@@ -33,18 +33,15 @@ pub enum Verb {
     },
 }
 
-/// A key window, as the user typed it.
-#[derive(Debug, Clone, Copy)]
-pub struct KeyWindow {
-    /// Zero means unlimited.
-    seconds: u32,
-    has_unit: bool,
-}
-
-fn key_window(text: &str) -> Result<KeyWindow, String> {
-    let parse = notation::within(TimeUnit::Seconds, 1..=u32::MAX);
-    let seconds = if text == "unlimited" { 0 } else { parse(text).map_err(|it| format!("{it}, or unlimited"))? };
-    Ok(KeyWindow { seconds, has_unit: !notation::is_bare(text) })
+/// Parses a key window into seconds. Zero means unlimited.
+fn key_window(text: &str) -> Result<u32, String> {
+    if text == "unlimited" {
+        return Ok(0);
+    }
+    let seconds =
+        notation::within(TimeUnit::Seconds, 1..=u32::MAX)(text).map_err(|it| format!("{it}, or unlimited"))?;
+    values::require_unit(text)?;
+    Ok(seconds)
 }
 
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
@@ -53,13 +50,7 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let request = api::AcceptArchiveLossRequest { first_sequence: first, last_sequence: last };
             context.show(request, async |_, it| print(&list(it.lost.iter().map(|it| ("lost", range(it)))))).await
         }
-        Verb::KeyWindow { window: KeyWindow { seconds, has_unit }, key } => {
-            if !has_unit {
-                warn(&format!(
-                    "warning: a window without a unit means {seconds} seconds, after which a retry may be executed \
-                     again; for days, run this again with {seconds}d"
-                ));
-            }
+        Verb::KeyWindow { window: seconds, key } => {
             context.execute(key, api::command::Body::SetKeyWindow(api::SetKeyWindow { seconds })).await
         }
         Verb::Status => context.show(api::GetArchiveStatusRequest {}, async |_, status| print_status(status)).await,

@@ -10,7 +10,6 @@ use crate::cli::terminal::print;
 use crate::cli::workbook;
 use crate::client::names::{Market, Names};
 use crate::client::{Client, api};
-use crate::proto::api_level::Change;
 use crate::proto::rpc::{ApiRequest, UnaryRequest};
 
 /// The state shared by all subcommands.
@@ -29,26 +28,6 @@ impl Context {
     pub fn new(connection: Connection, output: Output) -> Result<Self, CliError> {
         let client = connection.client()?;
         Ok(Self { names: Names::new(client.clone()), client, connection, output, sheet: None, workbook: None })
-    }
-
-    /// Returns whether the user's API level has a changed default.
-    pub fn has(&self, change: Change) -> bool {
-        self.client.api_level().has(change)
-    }
-
-    /// Returns a command's field `clear`. Below API level 5, a setting that is zero is cleared without it.
-    pub fn cleared(&self, settings: api::ClearedSettings) -> Option<api::ClearedSettings> {
-        (self.has(Change::FieldPresence) && settings != api::ClearedSettings::default()).then_some(settings)
-    }
-
-    /// Returns the field `clear` of a command that resets all its omitted settings, if `is_reset`.
-    pub fn cleared_all(&self, is_reset: bool) -> Option<api::ClearedSettings> {
-        self.cleared(api::ClearedSettings { all: is_reset, ..Default::default() })
-    }
-
-    /// Returns whether the setting of an option keeps its value, instead of getting the option's default.
-    pub fn keeps(&self, option: &str) -> bool {
-        self.has(Change::FieldPresence) && !super::options::is_typed(option)
     }
 
     /// Makes a call, and prints the response as JSON or with `print`. CSV and XLSX are refused before the call.

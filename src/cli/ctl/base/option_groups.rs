@@ -1,12 +1,8 @@
 //! Groups of options that several subcommands share.
 
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
-
 use crate::cli::args::choices;
-use crate::cli::error::CliError;
 use crate::client::amounts::{self, AmountError};
-use crate::client::{Client, api, dates, notation};
-use crate::core::Command;
+use crate::client::{api, dates, notation};
 use crate::core::decimal::DecimalError;
 
 /// The scale that converts seconds to nanoseconds.
@@ -47,7 +43,7 @@ pub struct Period {
     pub from: Option<u64>,
     /// End of the period (exclusive), in the format of --from. A date means 00:00 UTC, so that day is not included
     /// [default: no limit]
-    #[arg(long, alias = "until", value_name = "TIME", value_parser = notation::time)]
+    #[arg(long, value_name = "TIME", value_parser = notation::time)]
     pub to: Option<u64>,
 }
 
@@ -65,30 +61,21 @@ pub struct Expiry {
     /// Unix time in seconds; 0 means no expiry
     #[arg(long, value_name = "TIME", value_parser = expiry_time)]
     expires_at: Option<u64>,
-    /// Time until the expiry, such as 1h; a bare number is in seconds. A retry keeps the original expiry time. Below
-    /// feature level 4, the retry is rejected: use --expires-at
-    #[arg(long, value_name = "DURATION", value_parser = notation::seconds::<u64>, conflicts_with = "expires_at")]
-    expires_in: Option<u64>,
+    /// Time until the expiry, such as 1h; a bare number is in seconds. A retry keeps the original expiry time
+    #[arg(long, value_name = "DURATION", value_parser = lifetime, conflicts_with = "expires_at")]
+    expires_in: Option<u32>,
 }
 
 impl Expiry {
     /// Returns the command's `expires_at` and `expires_after_seconds`. At most one is above 0.
-    pub async fn fields(&self, client: &Client) -> Result<(u64, u32), CliError> {
-        if let Some(Ok(seconds @ 1..)) = self.expires_in.map(u32::try_from)
-            && client.get_status(api::GetStatusRequest::default()).await?.feature_level >= Command::REQUEST_HASH_SINCE
-        {
-            return Ok((0, seconds));
-        }
-        Ok((self.nanoseconds()?, 0))
+    pub fn fields(&self) -> (u64, u32) {
+        (self.expires_at.unwrap_or(0), self.expires_in.unwrap_or(0))
     }
+}
 
-    /// Returns the expiry in nanoseconds since the Unix epoch, or 0 for none.
-    fn nanoseconds(&self) -> Result<u64, CliError> {
-        let Some(seconds) = self.expires_in else { return Ok(self.expires_at.unwrap_or(0)) };
-        let now = SystemTime::now().duration_since(UNIX_EPOCH).map_err(CliError::failed)?;
-        let then = now.saturating_add(Duration::from_secs(seconds));
-        u64::try_from(then.as_nanos()).map_err(|_| CliError::usage("--expires-in", "is too large"))
-    }
+/// Parses the time until an expiry. The API would read 0 as "no expiry".
+pub fn lifetime(text: &str) -> Result<u32, notation::NotationError> {
+    notation::within(notation::TimeUnit::Seconds, 1..=u32::MAX)(text)
 }
 
 /// Parses a time, or Unix time in seconds. A date alone is an error: it could mean the start or the end of that day.

@@ -70,15 +70,6 @@ pub fn named(error: CliError, program: clap::Command) -> CliError {
     }
 }
 
-/// Returns whether an option appears on the command line, as opposed to having its default value.
-pub fn is_typed(option: &str) -> bool {
-    is_among(&std::env::args().collect::<Vec<_>>(), option)
-}
-
-fn is_among(typed: &[String], option: &str) -> bool {
-    typed.iter().any(|typed| typed.split('=').next() == Some(option))
-}
-
 /// The command-line arguments and the subcommand that they invoke.
 struct Invocation {
     typed: Vec<String>,
@@ -128,7 +119,8 @@ impl Invocation {
 
     /// Returns whether the option is on the command line. A positional argument always counts as present.
     fn is_typed(&self, option: &str) -> bool {
-        is_among(&self.typed, option) || option.bytes().all(|letter| letter.is_ascii_uppercase() || letter == b'_')
+        self.typed.iter().any(|typed| typed.split('=').next() == Some(option))
+            || option.bytes().all(|letter| letter.is_ascii_uppercase() || letter == b'_')
     }
 
     fn argument(&self, name: &str) -> Option<String> {

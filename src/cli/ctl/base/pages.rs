@@ -15,11 +15,14 @@ use crate::client::format::escape_hidden;
 use crate::client::{ClientError, Subscription, api};
 use crate::proto::rpc::PagedRequest;
 
+/// The number of entries that a list has by default. A spreadsheet has all, because it cannot show that more follow.
+const LIMIT_DEFAULT: u32 = 100;
+
 #[derive(Debug, Clone, clap::Args)]
 pub struct PageArgs {
-    /// Maximum number of entries; 0 lists all
-    #[arg(long, default_value_t = 100, value_name = "COUNT")]
-    limit: u32,
+    /// Maximum number of entries; 0 lists all [default: 100; all with --output csv or xlsx]
+    #[arg(long, value_name = "COUNT")]
+    limit: Option<u32>,
     /// List in reverse order: the newest entries or the highest ids first
     #[arg(long)]
     newest_first: bool,
@@ -34,7 +37,7 @@ impl PageArgs {
 
     /// Creates page arguments for a subcommand that defines its own paging options.
     pub const fn new(limit: u32, newest_first: bool, page_token: String) -> Self {
-        Self { limit, newest_first, page_token }
+        Self { limit: Some(limit), newest_first, page_token }
     }
 }
 
@@ -107,7 +110,8 @@ impl Context {
         request.page_mut().token.clone_from(&args.page_token);
         request.page_mut().descending = args.newest_first;
         let mut pages = self.client.pages(request);
-        let mut remaining = if args.limit == 0 { usize::MAX } else { args.limit as usize };
+        let limit = args.limit.unwrap_or(if self.is_for_spreadsheet() { 0 } else { LIMIT_DEFAULT });
+        let mut remaining = if limit == 0 { usize::MAX } else { limit as usize };
         let mut json = JsonPages::new(self.output, L::ITEMS_FIELD);
         self.sheet = Some(Sheet::default());
         while remaining > 0

@@ -2,7 +2,7 @@
 
 use super::context::Context;
 use super::keys::{Key, one_line};
-use super::{lot_notes, rejection, words};
+use super::{earlier_forms, lot_notes, rejection, words};
 use crate::cli::error::CliError;
 use crate::cli::table::{Facts, Table, amount, nonzero, time};
 use crate::cli::terminal::warn;
@@ -66,7 +66,12 @@ impl Context {
         self.require_non_spreadsheet()?;
         let id = key.or_random();
         let command = api::Command { id: id.clone(), linked: false, body: Some(body.clone()) };
-        let result = self.client.execute(command).await.map_err(|error| key.send_error(error, &id))?;
+        let mut result = self.client.execute(command.clone()).await.map_err(|error| key.send_error(error, &id))?;
+        if result.rejection() == api::Rejection::IdReused
+            && let Some(first) = earlier_forms::first_result(&self.client, command, result.conflicting_sequence).await?
+        {
+            result = first;
+        }
         self.report(&result, Some(&body)).await?;
         Ok(result)
     }
@@ -90,7 +95,9 @@ impl Context {
     ) -> Result<(), CliError> {
         let printed = self.print_outcome(result).await;
         lot_notes::note_quarantined(self, result, body).await;
-        super::warn_of_past_dates(&result.past_dates);
+        for date in &result.past_dates {
+            warn(&format!("{date} is in the past and was not stored; check the year"));
+        }
         match printed {
             Err(CliError::Client(error)) => {
                 let sequence = result.position.map_or(0, |position| position.sequence);

@@ -3,10 +3,10 @@
 use super::context::Context;
 use crate::cli::error::CliError;
 use crate::client::amounts::{self, AmountError};
-use crate::client::api;
 use crate::client::names::LookupError;
 use crate::client::prices::{self, PriceError};
 use crate::client::units::{self, QuantityError};
+use crate::client::{api, notation};
 
 impl From<LookupError> for CliError {
     fn from(error: LookupError) -> Self {
@@ -53,6 +53,11 @@ pub fn above_zero(option: &'static str, number: u64) -> Result<u64, CliError> {
         0 => Err(CliError::usage(option, "must be above 0")),
         number => Ok(number),
     }
+}
+
+/// Refuses a duration without a unit, for an option where it is harmful to confuse seconds and days.
+pub fn require_unit(text: &str) -> Result<(), String> {
+    if notation::is_bare(text) { Err(format!("requires a unit, such as {text}d or {text}s")) } else { Ok(()) }
 }
 
 /// Parses a quantity of `asset` that may have one of the given units.

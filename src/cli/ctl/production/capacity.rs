@@ -2,7 +2,7 @@
 //! put on it.
 
 use super::requirements::{self, RequirementsArgs};
-use crate::cli::ctl::base::{CliError, Context, Key};
+use crate::cli::ctl::base::{CliError, Context, Key, cleared};
 use crate::cli::table::{Column, Table, amount, nonzero};
 use crate::client::notation::{self, NotationError, TimeUnit};
 use crate::client::{api, dates};
@@ -25,7 +25,7 @@ pub struct WorkCentre {
     /// Capacity on one date, such as 2027-01-09=4h; the date may be a non-working day (repeatable)
     #[arg(long = "on", value_name = "DATE=HOURS", value_parser = day_capacity)]
     days: Vec<api::DayCapacity>,
-    /// Remove the capacities of single dates. Below API level 5, omitting --on does that too
+    /// Remove the capacities of single dates
     #[arg(long, conflicts_with = "days")]
     no_dates: bool,
     /// Remove the capacity setting, so that the plant's working hours apply
@@ -67,7 +67,7 @@ pub async fn set(context: &mut Context, centre: WorkCentre) -> Result<(), CliErr
     let mut days = centre.days;
     days.sort_by_key(|day| day.on_day);
     let capacity = centre.hours.map(|seconds_per_day| api::Capacity { seconds_per_day, days });
-    let clear = context.cleared(api::ClearedSettings {
+    let clear = cleared(api::ClearedSettings {
         all: centre.remove,
         seconds_per_day: centre.hours == Some(0),
         days: centre.no_dates,

@@ -97,11 +97,7 @@ pub async fn describe(context: &mut Context, args: Describe) -> Result<(), CliEr
     for text in &args.substitutes {
         substitutes.push(substitute(context, text, &asset, &units).await?);
     }
-    let options = [
-        ("remove_conversions", "--remove-conversion"),
-        ("remove_supplier_ids", "--remove-supplier"),
-        ("LEVEL_TOO_LOW", "item describe"),
-    ];
+    let options = [("remove_conversions", "--remove-conversion"), ("remove_supplier_ids", "--remove-supplier")];
     let suppliers = SupplierParser { item: &asset, units: &units, currency: &currency };
     let request = api::EditItemDetailsRequest {
         asset_id: asset.asset_id,

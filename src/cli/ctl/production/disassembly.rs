@@ -1,7 +1,6 @@
 //! `ctl inventory disassemble`: takes products apart and returns their components to stock.
 
 use super::goods::Goods;
-use super::level::require_level_3;
 use super::materials::materials;
 use crate::cli::ctl::base::{CliError, Context, Key, warn};
 use crate::client::{api, dates};
@@ -48,9 +47,6 @@ const OPTIONS: &[(&str, &str)] = &[
 
 pub async fn run(context: &mut Context, args: Disassemble) -> Result<(), CliError> {
     let (location_id, component_id, quantity) = args.goods.read(context).await?;
-    if args.release.is_some() {
-        require_level_3(context, "--release", "releasing parts").await?;
-    }
     let request = api::DisassembleProductsRequest {
         location_id,
         product: Some(api::Material { component_id, quantity, lot: args.lot }),

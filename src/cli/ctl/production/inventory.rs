@@ -1,11 +1,10 @@
 //! `ctl inventory`: stock movements, stock levels and lot tracing.
 
 use super::goods::{Goods, ItemLocation};
-use super::level::{has_level_3, require_level_3};
 use super::output::more;
 use super::{corrections, disassembly, lots, on_hand, policies, stock_value};
 use crate::cli::ctl::base::values::{above_zero, in_units};
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, rejection, words};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, words};
 use crate::cli::table::{Table, time};
 use crate::client::{api, dates, id_to_hex, stock};
 use api::command::Body;
@@ -140,7 +139,7 @@ pub struct Receive {
     /// delivery's cost
     #[arg(long, value_name = "SEQUENCE", conflicts_with = "price", value_parser = clap::value_parser!(u64).range(1..))]
     return_of: Option<u64>,
-    /// Whether the return reopens the order lines that its delivery filled [default: true; false below API level 5]
+    /// Whether the return reopens the order lines that its delivery filled [default: true]
     #[arg(long, requires = "return_of", value_name = "BOOL")]
     reopen: Option<bool>,
     #[command(flatten)]
@@ -150,8 +149,7 @@ pub struct Receive {
 /// The lot that a stock movement applies to.
 #[derive(Debug, clap::Args)]
 pub struct Lot {
-    /// Lot number [default: take from the lots that expire first, then from the oldest; below API level 5, a count or
-    /// adjustment that adds stock creates a new lot]
+    /// Lot number [default: take from the lots that expire first, then from the oldest]
     #[arg(long, default_value = "", hide_default_value = true)]
     lot: String,
 }
@@ -277,12 +275,6 @@ async fn receive(context: &mut Context, args: Receive) -> Result<(), CliError> {
         Some(text) => Some(context.price("--price", &text, &asset, &goods.quantity).await?),
         None => None,
     };
-    if price.is_some() {
-        require_level_3(context, "--price", "a receipt's price").await?;
-    }
-    if return_of.is_some() {
-        require_level_3(context, "--return-of", "a return at the delivery's cost").await?;
-    }
     let terms = api::ReceiptTerms {
         expires_day,
         price,
@@ -299,11 +291,9 @@ async fn receive(context: &mut Context, args: Receive) -> Result<(), CliError> {
     context.execute(key, body).await
 }
 
-/// Returns the terms to send with a receipt, or `None` if the plain receipt suffices. Below feature level 3 a receipt
-/// cannot carry an expiry date, so this function first sets the lot's expiry date with a separate command, and fails if
-/// the lot has a different date.
+/// Returns the terms to send with a receipt, or `None` if the plain receipt suffices.
 pub async fn receipt_terms(
-    context: &mut Context,
+    context: &Context,
     key: &Key,
     asset_id: u32,
     lot: &str,
@@ -312,27 +302,10 @@ pub async fn receipt_terms(
     if terms == api::ReceiptTerms::default() {
         return Ok(None);
     }
-    if has_level_3(context).await? {
-        return Ok((!repeats_plain_receipt(context, key, asset_id, lot, terms).await?).then_some(terms));
-    }
-    let Some(day) = terms.expires_day else { return Ok(None) };
-    context.require_non_spreadsheet()?;
-    let existing = stock::lot_terms(&context.client, asset_id, lot).await?;
-    match existing.expires_day {
-        None => {
-            stock::set_lot(&context.client, asset_id, lot.to_owned(), api::set_lot::Change::ExpiresDay(day)).await?
-        }
-        Some(existing) if existing == day => {}
-        Some(_) => {
-            let reason = api::Rejection::LotExpiryDiffers.into();
-            return Err(rejection::error(&words::rejection(reason), reason, stock::describe_expiry(&existing)));
-        }
-    }
-    Ok(None)
+    Ok((!repeats_plain_receipt(context, key, asset_id, lot, terms).await?).then_some(terms))
 }
 
-/// Returns whether this receipt is a retry whose first attempt was sent without terms, because the cluster was then
-/// below feature level 3.
+/// Returns whether this receipt is a retry whose first attempt had no terms, as in a ledger from before version 0.2.0.
 async fn repeats_plain_receipt(
     context: &Context,
     key: &Key,

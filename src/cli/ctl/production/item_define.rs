@@ -80,7 +80,7 @@ pub async fn define(context: &mut Context, args: Define) -> Result<(), CliError>
         phantom: (args.phantom || args.no_phantom).then_some(args.phantom),
         ..Default::default()
     };
-    let mut options = vec![("source", "--source"), ("currency_asset_id", "--currency")];
+    let options = [("source", "--source"), ("currency_asset_id", "--currency")];
     if let Some(text) = &args.cost {
         if currency_asset_id == 0 {
             let reason = format!("is required, because {} is not an item yet", asset.code);
@@ -90,7 +90,6 @@ pub async fn define(context: &mut Context, args: Define) -> Result<(), CliError>
         request.standard_cost = parse("--cost", text, scale).ok();
         if request.standard_cost.is_none() {
             request.fine_cost = Some(parse("--cost", text, scale + FINE_PLACES)?);
-            options.push(("LEVEL_TOO_LOW", "--cost"));
         }
     }
     context.operate(&args.key, request, &options).await.map(drop)

@@ -1,6 +1,5 @@
 //! The lot subcommands of `ctl inventory`: expiry, quarantine and recall.
 
-use super::level::require_level_3;
 use crate::cli::ctl::base::lot_notes::{NAMED_MAX, code_of, joined};
 use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, PageArgs, rejection, warn, words};
 use crate::cli::table::{Table, amount, nonzero, time};
@@ -115,7 +114,6 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             Ok(())
         }
         Verb::Release { lot: LotArgs { asset, lot }, work_order: Some(work_order_id), reason, key } => {
-            require_level_3(context, "--work-order", "a release for one work order").await?;
             let asset_id = context.names.item_asset(&asset).await?.asset_id;
             context
                 .execute(key, Body::ReleaseIssuedLot(api::ReleaseIssuedLot { work_order_id, asset_id, lot, reason }))

@@ -107,7 +107,7 @@ async fn cost(context: &mut Context, work_order_id: u64, fresh: ConsistencyArgs)
         warn(&"the actual cost is unknown: the order's history exceeds 400,000 events");
     }
     let actual = detail.actual.as_ref();
-    // A cluster below feature level 3 has no actual cost.
+    // A work order from before version 0.2.0 has no actual cost.
     let actual_cost = |component: Option<u32>| {
         let Some(actual) = actual else { return String::new() };
         let costs = actual.components.iter().filter(|it| component.is_none_or(|id| id == it.component_id));

@@ -14,7 +14,6 @@ mod import;
 pub mod inventory;
 mod item;
 mod item_define;
-mod level;
 mod lots;
 mod materials;
 mod on_hand;

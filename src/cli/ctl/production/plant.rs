@@ -3,7 +3,7 @@
 use super::capacity;
 use crate::cli::ctl::base::account_names::label;
 use crate::cli::ctl::base::values::new_id;
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, cleared};
 use crate::cli::table::{Facts, Table};
 use crate::client::{api, dates, notation};
 use api::command::Body;
@@ -38,8 +38,7 @@ pub enum Verb {
         #[command(flatten)]
         key: Key,
     },
-    /// Set a plant's working calendar. At API level 5, an omitted option keeps its value. A plant without a calendar
-    /// works every day
+    /// Set a plant's working calendar. An omitted option keeps its value. A plant without a calendar works every day
     Calendar {
         /// Plant name or id
         plant: String,
@@ -49,17 +48,17 @@ pub enum Verb {
         /// Dates (YYYY-MM-DD) on which the plant is closed, comma-separated
         #[arg(long, value_delimiter = ',', value_parser = dates::parse, value_name = "DATE")]
         holidays: Vec<i32>,
-        /// Remove the holidays. Below API level 5, omitting --holidays does that too
+        /// Remove the holidays
         #[arg(long, conflicts_with = "holidays")]
         no_holidays: bool,
-        /// Working time per day, such as 7.5h; a bare number is in seconds
-        #[arg(long, default_value_t = 28_800, value_name = "DURATION", value_parser = notation::seconds::<u32>)]
-        seconds_per_day: u32,
+        /// Working time per day, such as 7.5h; a bare number is in seconds [default: unchanged; initially 8h]
+        #[arg(long, value_name = "DURATION", value_parser = notation::seconds::<u32>)]
+        seconds_per_day: Option<u32>,
         #[command(flatten)]
         key: Key,
     },
-    /// Set the capacity of a work centre (a machine or group of machines). At API level 5, an omitted option keeps its
-    /// value. By default, a work centre has the plant's working hours
+    /// Set the capacity of a work centre (a machine or group of machines). An omitted option keeps its value.
+    /// By default, a work centre has the plant's working hours
     WorkCentre(capacity::WorkCentre),
     /// Show a plant
     Get {
@@ -90,16 +89,19 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             };
             context.execute(key, Body::DefinePlant(plant)).await
         }
-        Verb::Calendar { plant, weekdays, mut holidays, no_holidays, mut seconds_per_day, key } => {
+        Verb::Calendar { plant, weekdays, mut holidays, no_holidays, seconds_per_day, key } => {
             let plant_id = context.names.plant(&plant).await?.plant_id;
-            if context.keeps("--seconds-per-day") {
-                let plant = context.client.call(&api::GetPlantRequest { plant_id, consistency: None }).await?.plant;
-                seconds_per_day = plant.map_or(seconds_per_day, |it| it.seconds_per_day);
-            }
+            let seconds_per_day = match seconds_per_day {
+                Some(seconds) => seconds,
+                None => {
+                    let response = context.client.call(&api::GetPlantRequest { plant_id, consistency: None }).await?;
+                    response.plant.unwrap_or_default().seconds_per_day
+                }
+            };
             holidays.sort_unstable();
             holidays.dedup();
             let weekdays = weekdays.iter().fold(0, |days, day| days | 1 << day);
-            let clear = context.cleared(api::ClearedSettings { holidays: no_holidays, ..Default::default() });
+            let clear = cleared(api::ClearedSettings { holidays: no_holidays, ..Default::default() });
             let calendar = api::SetCalendar { plant_id, weekdays, holidays, seconds_per_day, clear };
             context.execute(key, Body::SetCalendar(calendar)).await
         }

@@ -1,15 +1,13 @@
 //! `ctl inventory keep`, `policies` and `replenish`: stock policies and the replenishment that they require.
 
-use crate::cli::ctl::base::options::is_typed;
-use crate::cli::ctl::base::{Account, CliError, Context, Key, ListArgs, warn_of_reset};
+use crate::cli::ctl::base::{Account, CliError, Context, Key, ListArgs, cleared};
 use crate::cli::table::{Table, nonzero};
-use crate::client::{amounts, api, notation};
-use crate::proto::api_level::Change;
+use crate::client::{api, notation};
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
-    /// Set an item's stock policy for a plant or a location: its stock levels and replenishment source. At API level 5,
-    /// an omitted option keeps its value; below it, the command replaces the whole policy
+    /// Set an item's stock policy for a plant or a location: its stock levels and replenishment source. An omitted
+    /// option keeps its value
     Keep(Keep),
     /// List the stock policies of a plant and its locations
     Policies(List),
@@ -28,24 +26,24 @@ pub struct Keep {
     #[arg(long)]
     location: Option<Account>,
     /// Safety stock: the quantity that planning keeps in stock in addition to what demand requires
-    #[arg(long, default_value = "0")]
-    safety_stock: String,
+    #[arg(long)]
+    safety_stock: Option<String>,
     /// Replenish when available plus on-order stock is at or below this level; with 0, replenish only when stock falls
     /// below the safety stock
-    #[arg(long, visible_alias = "minimum", default_value = "0")]
-    reorder_point: String,
+    #[arg(long, visible_alias = "minimum")]
+    reorder_point: Option<String>,
     /// Replenish up to this level; 0 replenishes only the quantity needed
-    #[arg(long, default_value = "0")]
-    maximum: String,
+    #[arg(long)]
+    maximum: Option<String>,
     /// Account of the location to replenish from. The source must be in the same plant if --location is given, and in
     /// another plant otherwise
     #[arg(long, value_name = "LOCATION")]
     from: Option<Account>,
     /// Lead time of a transfer between plants, in working days, such as 5d
     #[arg(value_name = "DURATION", value_parser = notation::working_days::<u32>)]
-    #[arg(long, default_value_t = 0, requires = "from", conflicts_with = "location")]
-    lead_days: u32,
-    /// Stop replenishing from another location. Below API level 5, omitting --from does that too
+    #[arg(long, requires = "from", conflicts_with = "location")]
+    lead_days: Option<u32>,
+    /// Stop replenishing from another location
     #[arg(long, conflicts_with = "from")]
     no_source: bool,
     /// Remove the policy
@@ -74,46 +72,33 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
 async fn set(context: &mut Context, keep: Keep) -> Result<(), CliError> {
     let plant_id = context.names.plant(&keep.plant).await?.plant_id;
     let item = context.names.item_asset(&keep.item).await?;
+    let quantity = async |option, text: &Option<String>| match text {
+        Some(text) => context.quantity_or_zero(option, text, &item).await.map(Some),
+        None => Ok(None),
+    };
+    let safety_stock = quantity("--safety-stock", &keep.safety_stock).await?;
+    let reorder_point = quantity("--reorder-point", &keep.reorder_point).await?;
+    let maximum = quantity("--maximum", &keep.maximum).await?;
     let policy = api::StockPolicy {
-        safety_stock: context.quantity_or_zero("--safety-stock", &keep.safety_stock, &item).await?,
-        reorder_point: context.quantity_or_zero("--reorder-point", &keep.reorder_point, &item).await?,
-        maximum: context.quantity_or_zero("--maximum", &keep.maximum, &item).await?,
+        safety_stock: safety_stock.unwrap_or(0),
+        reorder_point: reorder_point.unwrap_or(0),
+        maximum: maximum.unwrap_or(0),
         from_location_id: context.account_or_zero(keep.from.as_ref()).await?,
-        lead_days: keep.lead_days,
+        lead_days: keep.lead_days.unwrap_or(0),
     };
     let location_id = context.account_or_zero(keep.location.as_ref()).await?;
-    let clear = context.cleared(api::ClearedSettings {
+    let clear = cleared(api::ClearedSettings {
         all: keep.remove,
-        safety_stock: policy.safety_stock == 0 && is_typed("--safety-stock"),
-        reorder_point: policy.reorder_point == 0 && (is_typed("--reorder-point") || is_typed("--minimum")),
-        maximum: policy.maximum == 0 && is_typed("--maximum"),
+        safety_stock: safety_stock == Some(0),
+        reorder_point: reorder_point == Some(0),
+        maximum: maximum == Some(0),
         from_location_id: keep.no_source,
-        lead_days: policy.lead_days == 0 && (is_typed("--lead-days") || keep.no_source),
+        lead_days: keep.no_source || keep.lead_days == Some(0),
         ..Default::default()
     });
     let policy = (!keep.remove).then_some(policy);
     let set = api::SetStockPolicy { plant_id, item_id: item.asset_id, location_id, policy, clear };
-    // Only the warnings depend on this read, so the command's own error takes precedence.
-    let request = api::ListStockPoliciesRequest { plant_id, ..Default::default() };
-    let stored = context.client.list(request).await.unwrap_or_default();
-    context.execute(keep.key, api::command::Body::SetStockPolicy(set)).await?;
-    let replaced = stored.iter().find(|kept| kept.item_id == item.asset_id && kept.location_id == location_id);
-    if let Some((old, new)) =
-        replaced.and_then(|kept| kept.policy).zip(policy).filter(|_| !context.has(Change::FieldPresence))
-    {
-        warn_of_resets(&old, &new, &item);
-    }
-    Ok(())
-}
-
-fn warn_of_resets(old: &api::StockPolicy, new: &api::StockPolicy, item: &api::Asset) {
-    let quantity = |units: u64| amounts::format(units, item.scale);
-    let reorder_option = if is_typed("--minimum") { "--minimum" } else { "--reorder-point" };
-    warn_of_reset("--safety-stock", &quantity(old.safety_stock), &quantity(new.safety_stock));
-    warn_of_reset(reorder_option, &quantity(old.reorder_point), &quantity(new.reorder_point));
-    warn_of_reset("--maximum", &quantity(old.maximum), &quantity(new.maximum));
-    warn_of_reset("--from", &old.from_location_id, &new.from_location_id);
-    warn_of_reset("--lead-days", &old.lead_days, &new.lead_days);
+    context.execute(keep.key, api::command::Body::SetStockPolicy(set)).await
 }
 
 async fn list(context: &mut Context, args: List, to_replenish: bool) -> Result<(), CliError> {

@@ -5,7 +5,6 @@ use std::collections::hash_map::Entry;
 
 use super::corrections;
 use super::inventory::receipt_terms;
-use super::level::{has_level_3, require_level_3};
 use super::purchase_order;
 use crate::cli::ctl::base::keys::{command_id, id_or_key, text_key};
 use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, warn, words};
@@ -149,11 +148,6 @@ async fn receive(context: &mut Context, args: Receive) -> Result<(), CliError> {
         None => None,
     };
     let from = context.optional_account(args.from.as_ref()).await?;
-    if price.is_some() {
-        require_level_3(context, "--price", "a receipt's price").await?;
-    }
-    // Below feature level 3 the ledger accepts any excess, so the flag is not sent.
-    let allow_excess = allow_excess && has_level_3(context).await?;
     let terms = api::ReceiptTerms { expires_day, price, allow_excess, ..Default::default() };
     let terms = receipt_terms(context, &key, item.asset_id, &lot, terms).await?;
     let receipt = from.map(|from_account_id| api::PurchaseReceipt { from_account_id, lot });

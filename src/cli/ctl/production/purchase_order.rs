@@ -1,6 +1,5 @@
 //! `ctl production purchase order`, `confirm` and `return`: purchase orders, supplier confirmations and returns.
 
-use super::level::require_level_3;
 use super::lots::withdraw;
 use super::purchase_print;
 use super::settings::{split, unknown};
@@ -94,7 +93,6 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let body = if prices.iter().all(Option::is_none) {
                 Body::PlacePurchaseOrder(order)
             } else {
-                require_level_3(context, "--line", "a unit price more precise than the currency").await?;
                 let prices = prices.into_iter().map(Option::unwrap_or_default).collect();
                 Body::PlacePricedOrder(api::PlacePricedOrder { order: Some(order), prices })
             };

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use super::level::{has_level_3, require_level_3};
 use crate::cli::ctl::base::values::signed;
 use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, Period, print, warn};
 use crate::cli::table::{Table, amount};
@@ -57,7 +56,6 @@ pub struct RevalueArgs {
 }
 
 pub async fn revalue(context: &mut Context, args: RevalueArgs) -> Result<(), CliError> {
-    require_level_3(context, if args.price.is_some() { "--price" } else { "--by" }, "a revaluation").await?;
     let plant_id = context.names.plant(&args.plant).await?.plant_id;
     let item = context.names.item_asset(&args.item).await?;
     let change = match (args.price, args.by) {
@@ -85,9 +83,7 @@ pub async fn show(context: &mut Context, args: StockValueArgs) -> Result<(), Cli
         by_day: args.by_day,
     };
     let response = stock::all_values(&context.client, request).await?;
-    // An older node does not set `recomputed`.
-    let lacks_actual_cost = moving_average && (response.recomputed || !has_level_3(context).await?);
-    print_notes(&response, moving_average, lacks_actual_cost);
+    print_notes(&response, moving_average);
     if context.printed_list_json(&response)? {
         return Ok(());
     }
@@ -116,7 +112,7 @@ pub async fn show(context: &mut Context, args: StockValueArgs) -> Result<(), Cli
 }
 
 /// Warns of values that may not be what the user expects.
-fn print_notes(response: &api::ListStockValueResponse, moving_average: bool, lacks_actual_cost: bool) {
+fn print_notes(response: &api::ListStockValueResponse, moving_average: bool) {
     let count = |is: fn(&api::StockValue) -> bool| response.values.iter().filter(|it| is(it)).count();
     let items = |count: usize| if count == 1 { "1 item has".to_owned() } else { format!("{count} items have") };
     let uncosted = count(|it| it.standard_cost == 0 && it.closing_quantity != 0 && it.closing_value == 0);
@@ -126,13 +122,15 @@ fn print_notes(response: &api::ListStockValueResponse, moving_average: bool, lac
             items(uncosted)
         ));
     }
-    if lacks_actual_cost {
-        warn(&"products and work in progress have no actual cost for the part of the period before feature level 3");
+    if moving_average && response.recomputed {
+        warn(
+            &"products and work in progress have no actual cost for the part of the period under the rules before version 0.2.0",
+        );
     }
     let provisional = count(|it| it.provisional);
     if provisional > 0 {
         warn(&format!(
-            "{} a provisional value at standard cost, until the average cost from before feature level 3 is applied",
+            "{} a provisional value at standard cost, until the average cost from before version 0.2.0 is applied",
             items(provisional)
         ));
     }

@@ -75,8 +75,7 @@ pub enum Verb {
         /// Lot number of the good units [default: generated for a lot-tracked product]
         #[arg(long, default_value = "", hide_default_value = true)]
         lot: String,
-        /// What to do about materials that these units require and that have not been issued [default: refuse; skip below
-        /// API level 5]
+        /// What to do about materials that these units require and that have not been issued [default: refuse]
         #[arg(long, value_name = "CHOICE")]
         missing_issues: Option<MissingIssues>,
         #[command(flatten)]
@@ -211,7 +210,7 @@ pub enum UnusedMaterials {
 pub struct End {
     #[command(flatten)]
     change: Change,
-    /// What to do with issued materials that no finished unit has used [default: refuse; scrap below API level 5]
+    /// What to do with issued materials that no finished unit has used [default: refuse]
     #[arg(long, value_name = "CHOICE")]
     unused_materials: Option<UnusedMaterials>,
 }

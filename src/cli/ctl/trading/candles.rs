@@ -7,7 +7,7 @@ use clap::builder::{PossibleValue, TypedValueParser};
 use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, ListArgs, Period, print, words};
 use crate::cli::table::{Table, nonzero, time};
 use crate::client::names::Market;
-use crate::client::{amounts, api, notation};
+use crate::client::{api, notation};
 
 const DAY_SECONDS: u32 = 24 * 60 * 60;
 const WEEK_SECONDS: u32 = 7 * DAY_SECONDS;
@@ -44,7 +44,7 @@ pub struct Args {
     /// 2h. Days follow the market's calendar, or else start at midnight UTC. Weeks start on Monday
     #[arg(long, value_name = "DURATION", value_parser = IntervalParser, default_value = "1h")]
     interval: u32,
-    /// Start days at midnight UTC even if the market follows a calendar, as API level 3 always does
+    /// Start days at midnight UTC even if the market follows a calendar
     #[arg(long)]
     utc_days: bool,
     /// Stream candle updates until interrupted; starts with the current candle unless --from is given
@@ -58,7 +58,7 @@ pub struct Args {
 
 /// Formats a candle's volume-weighted average price.
 fn average(market: &Market, candle: &api::Candle) -> String {
-    amounts::average_price(candle, market.base.scale).map(|price| market.price(price)).unwrap_or_default()
+    nonzero(candle.average_price).map(|price| market.price(price)).unwrap_or_default()
 }
 
 pub async fn list(context: &mut Context, args: Args) -> Result<(), CliError> {

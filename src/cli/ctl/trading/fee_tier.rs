@@ -1,13 +1,12 @@
 //! `ctl fee-tier`: manages fee tiers and the accounts that are assigned to them.
 
 use super::unit_fees::{self, UnitFeeOptions};
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, words};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, cleared, words};
 use crate::cli::table::{Facts, Table};
 use crate::client::amounts::format_percent;
 use crate::client::api::{self, command::Body};
 use crate::client::names::Market;
 use crate::client::notation::{self, NotationError};
-use crate::proto::api_level::Change;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -127,7 +126,7 @@ async fn set(
         None if *unit_fees == UnitFeeOptions::default() => (0, None),
         None => return Err(CliError::usage("--market", "is required for fees that are amounts of its quote asset")),
     };
-    let clear = context.cleared(api::ClearedSettings {
+    let clear = cleared(api::ClearedSettings {
         all: rates.is_none(),
         maker_fee: rates.is_some_and(|it| it.maker_fee == 0),
         taker_fee: rates.is_some_and(|it| it.taker_fee == 0),
@@ -140,9 +139,6 @@ async fn set(
 
 /// Returns the values of the fees per unit whose options are omitted.
 async fn kept_unit_fees(context: &Context, tier: &str, market_id: u32) -> Result<api::UnitFees, CliError> {
-    if !context.has(Change::FieldPresence) {
-        return Ok(api::UnitFees::default());
-    }
     let tiers = context.client.call(&api::ListFeeTiersRequest::default()).await?.tiers;
     Ok(tiers
         .iter()

@@ -3,20 +3,19 @@
 use jiff::civil::{Date, Time, Weekday};
 use jiff::tz::TimeZone;
 
+use super::kept_calendar::KeptCalendar;
 use super::market_display::{print_hours, show, warn_of_expiry};
-use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key, warn, warn_of_past_dates, warn_of_reset, words};
-use crate::cli::table::time;
+use crate::cli::ctl::base::{CliError, ConsistencyArgs, Context, Key};
 use crate::client::api::{self, command::Body};
-use crate::client::calendar::{self, CalendarEdit, CalendarError, HoursBasis, TradingHours};
+use crate::client::calendar::{CalendarEdit, CalendarError, HoursBasis, TradingHours};
 use crate::client::dates::{self, DateError};
 use crate::client::{notation, time_zones};
-use crate::core::rules::RUNNING_CALENDARS_SINCE;
 
 #[derive(Debug, clap::Args)]
 // clap does not enforce `requires = "open"` if an option that conflicts with --open is present.
 #[command(
     group = clap::ArgGroup::new("new_hours")
-        .args(["close", "breaks", "zone", "opening_auction", "closing_auction", "days", "holiday"])
+        .args(["close", "breaks", "no_breaks", "zone", "opening_auction", "closing_auction", "days", "holiday", "reset_omitted"])
         .multiple(true)
         .conflicts_with_all(["add_holiday", "remove_holiday", "remove_early_close", "remove_session", "renew"])
 )]
@@ -28,32 +27,35 @@ pub struct Args {
     /// it equals --close, the session lasts 24 hours
     #[arg(long, value_name = "HH:MM", value_parser = clock, requires = "close")]
     open: Option<Time>,
-    /// Closing time, such as 17:30. Setting --open and --close replaces the whole stored calendar, including its breaks
-    /// and holidays
+    /// Closing time, such as 17:30. Every setting that you omit keeps its stored value
     #[arg(long, value_name = "HH:MM", value_parser = clock, requires = "open")]
     close: Option<Time>,
-    /// Break during which the market is halted, such as 11:30-12:30 (repeatable)
+    /// Break during which the market is halted, such as 11:30-12:30. Replaces the stored breaks (repeatable)
     #[arg(long = "break", value_name = "HH:MM-HH:MM", value_parser = pause, value_delimiter = ',', requires = "open")]
     breaks: Vec<(Time, Time)>,
-    /// Time zone of all times and dates, such as Europe/Berlin
-    #[arg(long, default_value = "UTC", value_parser = zone, requires = "open")]
-    zone: TimeZone,
-    /// Duration of the auction before the opening time, such as 5m; a bare number is in minutes [default: none]
-    #[arg(long, value_name = "DURATION", value_parser = notation::minutes::<u16>)]
-    #[arg(default_value_t = 0, hide_default_value = true, requires = "open")]
-    opening_auction: u16,
-    /// Duration of the auction before the closing time, such as 5m; a bare number is in minutes [default: none]
-    #[arg(long, value_name = "DURATION", value_parser = notation::minutes::<u16>)]
-    #[arg(default_value_t = 0, hide_default_value = true, requires = "open")]
-    closing_auction: u16,
+    /// Remove the stored breaks
+    #[arg(long, requires = "open", conflicts_with = "breaks")]
+    no_breaks: bool,
+    /// Time zone of all times and dates, such as Europe/Berlin [default: unchanged; initially UTC]
+    #[arg(long, value_parser = zone, requires = "open")]
+    zone: Option<TimeZone>,
+    /// Duration of the auction before the opening time, such as 5m; a bare number is in minutes, and 0 means no auction
+    /// [default: unchanged; initially 0]
+    #[arg(long, value_name = "DURATION", value_parser = notation::minutes::<u16>, requires = "open")]
+    opening_auction: Option<u16>,
+    /// Duration of the auction before the closing time, such as 5m; a bare number is in minutes, and 0 means no auction
+    /// [default: unchanged; initially 0]
+    #[arg(long, value_name = "DURATION", value_parser = notation::minutes::<u16>, requires = "open")]
+    closing_auction: Option<u16>,
     /// Trading days of the week, comma-separated. An overnight session belongs to the day on which it closes
-    #[arg(long, value_delimiter = ',', value_parser = weekday, default_value = "mon,tue,wed,thu,fri", requires = "open")]
-    days: Vec<Weekday>,
-    /// Date on which the market stays closed, such as 2027-01-01 (repeatable)
+    /// [default: unchanged; initially mon,tue,wed,thu,fri]
+    #[arg(long, value_delimiter = ',', value_parser = weekday, requires = "open")]
+    days: Option<Vec<Weekday>>,
+    /// Date on which the market stays closed, such as 2027-01-01. Replaces the stored holidays; to keep them, use
+    /// --add-holiday (repeatable)
     #[arg(long, value_name = "DATE", value_parser = date, value_delimiter = ',', requires = "open")]
-    holiday: Vec<Date>,
-    /// Date and time of an early close, such as 2027-12-24=13:00. Without --open, it is added to the stored calendar
-    /// (repeatable)
+    holiday: Option<Vec<Date>>,
+    /// Add an early close, such as 2027-12-24=13:00 (repeatable)
     #[arg(long, value_name = "DATE=HH:MM", value_parser = early_close, value_delimiter = ',', conflicts_with = "none")]
     early_close: Vec<(Date, Time)>,
     /// Add a holiday (YYYY-MM-DD) to the stored calendar (repeatable)
@@ -65,8 +67,8 @@ pub struct Args {
     /// Remove the early close on this date (YYYY-MM-DD) from the stored calendar (repeatable)
     #[arg(long, value_name = "DATE", value_parser = date, value_delimiter = ',', conflicts_with_all = ["open", "none"])]
     remove_early_close: Vec<Date>,
-    /// One-off session that replaces the usual hours of a date, even on a weekend or a holiday, such as
-    /// 2027-11-06=18:00-19:00. Without --open, it is added to the stored calendar (repeatable, also for one date)
+    /// Add a one-off session that replaces the usual hours of a date, even on a weekend or a holiday, such as
+    /// 2027-11-06=18:00-19:00 (repeatable, also for one date)
     #[arg(long, value_name = "DATE=HH:MM-HH:MM", value_parser = session, value_delimiter = ',', conflicts_with = "none")]
     session: Vec<(Date, Time, Time)>,
     /// Remove the one-off session on this date (YYYY-MM-DD) from the stored calendar (repeatable)
@@ -75,10 +77,12 @@ pub struct Args {
     /// Remove the stored calendar's last date, and reload its time zone's rules
     #[arg(long, conflicts_with_all = ["open", "none", "until"])]
     renew: bool,
-    /// Last trading date (YYYY-MM-DD), after which the market stays closed [default: none for new hours,
-    /// otherwise unchanged]
+    /// Last trading date (YYYY-MM-DD), after which the market stays closed [default: unchanged; initially none]
     #[arg(long, value_name = "DATE", value_parser = date)]
     until: Option<Date>,
+    /// Replace the whole stored calendar: give every omitted setting its initial value, and remove the stored dates
+    #[arg(long, requires = "open")]
+    reset_omitted: bool,
     /// Remove the schedule and the calendar. The phase then changes only manually or through a price band auction
     #[arg(long, conflicts_with_all = ["open", "until"])]
     none: bool,
@@ -136,41 +140,17 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
     }
     let market = context.names.get_market(&args.market, None).await?.market.unwrap_or_default();
     let basis = HoursBasis::load(&context.client, &market, args.key.id()).await?;
-    let level = context.client.get_status(api::GetStatusRequest::default()).await?.feature_level;
-    let body = match args.none {
-        true => {
-            let clear = context.cleared_all(true);
-            Body::SetTradingHours(Box::new(api::SetTradingHours {
-                market_id: market.market_id,
-                clear,
-                ..Default::default()
-            }))
-        }
-        false => command(&args, &basis, level).map_err(usage_error)?,
+    let body = if args.none {
+        let clear = Some(api::ClearedSettings { all: true, ..Default::default() });
+        Body::SetTradingHours(Box::new(api::SetTradingHours {
+            market_id: market.market_id,
+            clear,
+            ..Default::default()
+        }))
+    } else {
+        command(&args, &basis).map_err(usage_error)?
     };
-    let dropped = dropped_dates(&args, &body);
-    let replacement = match &body {
-        Body::SetTradingHours(set) if args.open.is_some() => set.calendar.clone(),
-        _ => None,
-    };
-    match body {
-        // Level 2 has only plain schedules, which would start a break but never end it.
-        Body::SetTradingHours(set) if level < 3 && args.breaks.is_empty() => {
-            let schedule = calendar::as_schedule(*set, basis.now());
-            let first = schedule.changes.first().map(|change| time(change.time));
-            context.execute(args.key, Body::SetMarketSchedule(schedule)).await?;
-            if let Some(first) = first {
-                warn(&format!("{} is {} until {first}", market.symbol, words::phase(market.phase)));
-            }
-        }
-        body => context.execute(args.key, body).await?,
-    }
-    warn_of_past_dates(&dropped);
-    if let Some((old, new)) = market.calendar.as_ref().zip(replacement.as_ref()) {
-        for ((option, old), (_, new)) in settings(old).into_iter().zip(settings(new)) {
-            warn_of_reset(option, &old, &new);
-        }
-    }
+    context.execute(args.key, body).await?;
     // The command has succeeded, so a failure of this read is not an error.
     if let Ok(response) = context.names.get_market(&args.market, None).await {
         response.market.iter().for_each(warn_of_expiry);
@@ -178,48 +158,8 @@ pub async fn run(context: &mut Context, args: Args) -> Result<(), CliError> {
     Ok(())
 }
 
-/// Returns each option that new hours may omit, with its value in a calendar.
-fn settings(hours: &api::TradingCalendar) -> [(&'static str, String); 9] {
-    let names = (1..).zip(["mon", "tue", "wed", "thu", "fri", "sat", "sun"]);
-    let days: Vec<_> = names.filter(|(number, _)| hours.weekdays.contains(number)).map(|(_, name)| name).collect();
-    let breaks = (hours.periods.len() > 1).then(|| format!("between the periods of {}", calendar::describe(hours)));
-    let early_closes: Vec<_> = hours.early_closes.iter().map(calendar::describe_early_close).collect();
-    let sessions: Vec<_> = hours.one_off_sessions.iter().map(calendar::describe_one_off_session).collect();
-    [
-        ("--zone", hours.zone.clone()),
-        ("--days", days.join(",")),
-        ("--break", breaks.unwrap_or_default()),
-        ("--opening-auction", format!("{}m", hours.opening_auction_minutes)),
-        ("--closing-auction", format!("{}m", hours.closing_auction_minutes)),
-        ("--holiday", hours.holidays.join(",")),
-        ("--early-close", early_closes.join(", ")),
-        ("--session", sessions.join("; ")),
-        ("--until", hours.last_date.clone()),
-    ]
-}
-
-/// Returns the past dates that the client omitted from a fixed schedule. The command's result cannot list them.
-fn dropped_dates(args: &Args, body: &Body) -> Vec<String> {
-    let Body::SetTradingHours(set) = body else { return Vec::new() };
-    let Some(sent) = &set.calendar else { return Vec::new() };
-    let holidays = args.holiday.iter().chain(&args.add_holiday).filter(|day| !args.remove_holiday.contains(day));
-    let closes = args.early_close.iter().map(|early| &early.0).filter(|day| !args.remove_early_close.contains(day));
-    let added = holidays.chain(closes).map(ToString::to_string);
-    added.filter(|day| !sent.holidays.contains(day) && sent.early_closes.iter().all(|it| it.date != *day)).collect()
-}
-
-/// Returns the command that sets the new hours, or that changes the stored calendar if no hours are given.
-fn command(args: &Args, basis: &HoursBasis, level: u32) -> Result<Body, CalendarError> {
-    let hours = args.open.zip(args.close).map(|(open, close)| TradingHours {
-        open,
-        close,
-        zone: args.zone.clone(),
-        opening_auction_minutes: args.opening_auction,
-        closing_auction_minutes: args.closing_auction,
-        weekdays: args.days.clone(),
-        holidays: args.holiday.clone(),
-        last_day: args.until,
-    });
+/// Returns the command that sets the new hours, or that edits the stored calendar's dates if no hours are given.
+fn command(args: &Args, basis: &HoursBasis) -> Result<Body, CalendarError> {
     let mut edit = CalendarEdit::default();
     edit.add_holidays.clone_from(&args.add_holiday);
     edit.remove_holidays.clone_from(&args.remove_holiday);
@@ -229,12 +169,38 @@ fn command(args: &Args, basis: &HoursBasis, level: u32) -> Result<Body, Calendar
     edit.remove_one_off_sessions.clone_from(&args.remove_session);
     edit.last_day = args.until;
     edit.renew = args.renew;
-    let new = hours.map(|hours| hours.calendar(&args.breaks)).transpose()?;
-    // A fixed schedule has no one-off sessions, so an older cluster must get the command that it refuses.
-    if (level < RUNNING_CALENDARS_SINCE && args.session.is_empty()) || basis.retries_fixed_schedule() {
+    let mut new = None;
+    if let Some((open, close)) = args.open.zip(args.close) {
+        // A fixed schedule comes from an earlier version, which kept nothing.
+        let stored = basis.calendar().filter(|_| !args.reset_omitted && !basis.retries_fixed_schedule());
+        let kept = KeptCalendar::of(stored, basis.now());
+        edit.last_day = args.until.or(kept.last_day());
+        new = Some(new_calendar(args, open, close, &kept)?);
+    }
+    if basis.retries_fixed_schedule() {
         return Ok(Body::SetTradingHours(Box::new(basis.command(new, &edit)?)));
     }
     basis.running_command(new, &edit)
+}
+
+/// Returns the calendar that has the given settings, and the kept value of each other one.
+fn new_calendar(
+    args: &Args,
+    open: Time,
+    close: Time,
+    kept: &KeptCalendar,
+) -> Result<api::TradingCalendar, CalendarError> {
+    let hours = TradingHours {
+        open,
+        close,
+        zone: args.zone.clone().map_or_else(|| kept.zone(), Ok)?,
+        opening_auction_minutes: args.opening_auction.unwrap_or(kept.opening_auction_minutes()),
+        closing_auction_minutes: args.closing_auction.unwrap_or(kept.closing_auction_minutes()),
+        weekdays: args.days.clone().unwrap_or_else(|| kept.weekdays()),
+        holidays: args.holiday.clone().unwrap_or_else(|| kept.holidays()),
+    };
+    let breaks = if args.breaks.is_empty() && !args.no_breaks { kept.breaks() } else { args.breaks.clone() };
+    Ok(kept.with_special_days(hours.calendar(&breaks)?))
 }
 
 fn usage_error(error: CalendarError) -> CliError {
@@ -252,7 +218,15 @@ fn usage_error(error: CalendarError) -> CliError {
         CalendarError::NotAOneOffSession(_) => "--remove-session",
         _ => "--until",
     };
-    CliError::usage(option, error)
+    let advice = match error {
+        CalendarError::InvalidBreak => "; the stored breaks stay unless you give --break or --no-breaks",
+        CalendarError::InvalidEarlyClose(_) | CalendarError::NotATradingDay(_) => {
+            "; a stored early close stays until you use --remove-early-close"
+        }
+        CalendarError::InvalidOneOffSession(_) => "; a stored session stays until you use --remove-session",
+        _ => "",
+    };
+    CliError::usage(option, format!("{error}{advice}"))
 }
 
 #[cfg(test)]
@@ -267,36 +241,58 @@ mod tests {
         args: Args,
     }
 
-    fn hours(line: &str) -> Result<Vec<(String, String)>, String> {
+    /// Returns the calendar that a command line sets on 2027-03-26.
+    fn changed(stored: Option<&api::TradingCalendar>, line: &str) -> Result<api::TradingCalendar, String> {
         let words = ["hours", "AAPL/USD"].into_iter().chain(line.split_whitespace());
         let Line { args } = Line::try_parse_from(words).map_err(|error| error.to_string())?;
-        let now = "2027-03-26T10:00:00Z".parse().expect("a time");
-        let basis = HoursBasis::new(&api::Market::default(), now);
-        let body = command(&args, &basis, 3).map_err(|error| usage_error(error).to_string())?;
-        let Body::SetTradingHours(set) = body else { panic!("level 3 has no {body:?}") };
-        let changes = calendar::as_schedule(*set, now).changes;
-        Ok(changes.iter().map(|change| (time(change.time)[..16].to_owned(), words::phase(change.phase))).collect())
+        let market = api::Market { calendar: stored.cloned(), ..Default::default() };
+        let basis = HoursBasis::new(&market, "2027-03-26T10:00:00Z".parse().expect("a time"));
+        match command(&args, &basis).map_err(|error| usage_error(error).to_string())? {
+            Body::SetTradingHours(set) => Ok(set.calendar.expect("a calendar")),
+            body => panic!("{line} sets no hours: {body:?}"),
+        }
     }
 
-    /// Daylight saving time starts in Berlin on 2027-03-28.
+    fn hours(line: &str) -> Result<api::TradingCalendar, String> {
+        changed(None, line)
+    }
+
+    const SETTINGS: &str = "--break 12:00-13:00 --zone Europe/Berlin --opening-auction 10 --closing-auction 5 \
+        --days tue,sat --holiday 2027-03-30 --early-close 2027-04-03=11:00 --session 2027-04-04=10:00-11:00 \
+        --until 2027-12-31";
+
     #[test]
-    fn hours_use_the_time_zone_and_skip_holidays() {
-        let line = "--open 09:00 --close 17:30 --closing-auction 5 --zone Europe/Berlin --until 2027-03-30 --holiday 2027-03-30";
-        let expected = [
-            ("2027-03-26 16:25", "auction"),
-            ("2027-03-26 16:30", "closed"),
-            ("2027-03-29 07:00", "continuous"),
-            ("2027-03-29 15:25", "auction"),
-            ("2027-03-29 15:30", "closed"),
-        ];
-        assert_eq!(hours(line), Ok(expected.map(|(at, phase)| (at.to_owned(), phase.to_owned())).to_vec()));
+    fn new_hours_keep_every_omitted_setting() {
+        let stored = hours(&format!("--open 09:00 --close 17:30 {SETTINGS}")).expect("valid hours");
+        let expected = hours(&format!("--open 08:00 --close 18:00 {SETTINGS}")).expect("valid hours");
+        assert_eq!(changed(Some(&stored), "--open 08:00 --close 18:00"), Ok(expected));
+
+        let night = hours("--open 17:00 --close 16:00 --break 23:00-01:00").expect("valid hours");
+        assert_eq!(changed(Some(&night), "--open 17:00 --close 16:00"), Ok(night));
+    }
+
+    #[test]
+    fn a_stored_setting_is_removed_only_on_request() {
+        let stored = hours(&format!("--open 09:00 --close 17:30 {SETTINGS}")).expect("valid hours");
+        let morning = "--open 09:00 --close 11:30";
+        assert!(changed(Some(&stored), morning).is_err_and(|error| error.contains("--no-breaks")));
+        let plain = changed(Some(&stored), &format!("{morning} --no-breaks --opening-auction 0")).expect("valid hours");
+        assert_eq!((plain.periods.len(), plain.opening_auction_minutes, plain.closing_auction_minutes), (1, 0, 5));
+        assert_eq!(changed(Some(&stored), &format!("{morning} --reset-omitted")), hours(morning));
+    }
+
+    #[test]
+    fn stored_dates_that_have_passed_are_not_sent_again() {
+        let line = "--open 09:00 --close 17:00";
+        let stored = hours(&format!("{line} --holiday 2027-01-01,2027-03-25")).expect("valid hours");
+        assert_eq!(changed(Some(&stored), line).expect("valid hours").holidays, ["2027-03-25"]);
     }
 
     #[test]
     fn times_need_no_leading_zeros_and_days_may_be_spelt_out() {
-        let padded = hours("--open 09:05 --close 17:00 --days mon,tue --until 2027-04-05");
-        assert_eq!(padded.as_ref().map(Vec::len), Ok(6));
-        assert_eq!(hours("--open 9:5 --close 17:00 --days Monday,TUE --until 2027-04-05"), padded);
+        let padded = hours("--open 09:05 --close 17:00 --days mon,tue").expect("valid hours");
+        assert_eq!((padded.weekdays.as_slice(), padded.periods[0].open_minute), (&[1, 2][..], 545));
+        assert_eq!(hours("--open 9:5 --close 17:00 --days Monday,TUE"), Ok(padded));
     }
 
     #[test]
@@ -311,7 +307,6 @@ mod tests {
             ("--holiday 2027-12-24", "--open"),
             ("--open 9 --close 17:30", "such as 09:00"),
             ("--open 02:30 --close 17:30 --zone Europe/Berlin --days sun", "clocks skip"),
-            ("--open 09:00 --close 17:30 --until 2049-01-01", "earlier last day"),
             ("--open 09:00 --close 17:30 --days sat --until 2027-03-26", "never opens"),
             (
                 "--open 00:05 --close 23:59 --opening-auction 10 --days sat,sun",

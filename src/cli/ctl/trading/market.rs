@@ -5,11 +5,10 @@ use super::market_display::{print_bands, print_details, print_markets, show};
 use super::{candles, hours, market_admin};
 use crate::cli::ctl::base::values::{new_id, positive};
 use crate::cli::ctl::base::words::Phase;
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, warn, warn_of_reset};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, cleared, warn};
 use crate::client::{api, notation};
 use crate::core::command::{CreateAsset, PriceBands};
 use crate::core::decimal::DecimalError;
-use crate::proto::api_level::Change;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -47,19 +46,18 @@ pub enum Verb {
         /// Market symbol or id
         market: String,
         /// Maximum deviation, such as 10%, from the last auction price or a later `market reference` price; 0% disables
-        /// the band [default: unchanged; 0% at API level 3]
+        /// the band [default: unchanged]
         #[arg(long = "static", value_name = "RATE", value_parser = band_width, group = "bands")]
         static_band: Option<u32>,
         /// Maximum deviation, such as 2%, from the last trade price before the order arrived or a later
-        /// `market reference` price; 0% disables the band [default: unchanged; 0% at API level 3]
+        /// `market reference` price; 0% disables the band [default: unchanged]
         #[arg(long = "dynamic", value_name = "RATE", value_parser = band_width, group = "bands")]
         dynamic_band: Option<u32>,
         /// When an order that can rest in the book would trade outside a band, hold an auction of this duration
         /// instead of cancelling the order's remainder, such as 2m; a bare number is in seconds, and 0 means no auction
-        /// [default: unchanged; 0 below API level 5]
+        /// [default: unchanged]
         #[arg(long, value_name = "DURATION", value_parser = notation::seconds::<u32>, requires = "bands")]
-        #[arg(default_value_t = 0, hide_default_value = true)]
-        auction: u32,
+        auction: Option<u32>,
         /// Remove the price bands
         #[arg(long, conflicts_with = "bands")]
         none: bool,
@@ -98,7 +96,7 @@ pub struct Create {
     #[arg(long)]
     tick: Option<String>,
     /// Decimal places that prices have beyond those of the quote asset, such as 3 for 1.08345 with dollars in cents.
-    /// This is permanent, and clients before version 0.3.0 cannot use such a market
+    /// This is permanent
     #[arg(long, value_name = "COUNT", default_value_t = 0)]
     #[arg(value_parser = clap::value_parser!(u32).range(..=i64::from(CreateAsset::SCALE_MAX)))]
     price_decimals: u32,
@@ -128,18 +126,6 @@ pub struct Create {
     key: Key,
 }
 
-/// Returns the bands that an earlier attempt with this key set. A retry must repeat the band that it kept.
-async fn bands_set_by(context: &Context, key: &Key) -> Result<Option<api::PriceBands>, CliError> {
-    let Some(id) = key.id() else { return Ok(None) };
-    let result = context.client.find_command_result(api::CommandScope::Admin, 0, id).await?;
-    let Some(position) = result.and_then(|result| result.position) else { return Ok(None) };
-    let events = context.client.record_events(position.sequence).await?;
-    Ok(events.into_iter().find_map(|event| match event.body {
-        Some(api::event::Body::PriceBandsSet(set)) => set.bands,
-        _ => None,
-    }))
-}
-
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
         Verb::Create(create) => create_market(context, *create).await,
@@ -159,29 +145,19 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         }
         Verb::Bands { market, static_band, dynamic_band, auction, none, key } => {
             let market = context.names.market(&market).await?.market;
-            // From API level 5, the ledger keeps the omitted settings.
-            let old = if none || context.has(Change::FieldPresence) {
-                api::PriceBands::default()
-            } else {
-                bands_set_by(context, &key).await?.or(market.bands).unwrap_or_default()
-            };
-            let omitted = if context.has(Change::OmittedBandKept) { old } else { api::PriceBands::default() };
             let bands = api::PriceBands {
-                static_band: static_band.unwrap_or(omitted.static_band),
-                dynamic_band: dynamic_band.unwrap_or(omitted.dynamic_band),
-                auction_seconds: auction,
+                static_band: static_band.unwrap_or(0),
+                dynamic_band: dynamic_band.unwrap_or(0),
+                auction_seconds: auction.unwrap_or(0),
             };
-            let clear = context.cleared(api::ClearedSettings {
+            let clear = cleared(api::ClearedSettings {
                 static_band: none || static_band == Some(0),
                 dynamic_band: none || dynamic_band == Some(0),
-                auction_seconds: none || auction == 0 && !context.keeps("--auction"),
+                auction_seconds: none || auction == Some(0),
                 ..Default::default()
             });
             let set = api::SetPriceBands { market_id: market.market_id, bands: Some(bands), clear };
             context.execute(key, api::command::Body::SetPriceBands(set)).await?;
-            if !context.keeps("--auction") {
-                warn_of_reset("--auction", &old.auction_seconds, &bands.auction_seconds);
-            }
             if bands.static_band > 0 && market.auction_price == 0 {
                 let symbol = market.symbol;
                 warn(&format!(

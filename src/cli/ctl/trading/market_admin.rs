@@ -4,11 +4,9 @@ use super::fee_tier::fee_rate;
 use super::market_display::{EMPTY_RANGE, print_auction_rules, show};
 use super::unit_fees::UnitFeeOptions;
 use crate::cli::ctl::base::values::{optional, parse, positive};
-use crate::cli::ctl::base::{CliError, Context, Key, warn, warn_of_reset};
+use crate::cli::ctl::base::{CliError, Context, Key, cleared, warn};
 use crate::client::api::{self, command::Body};
 use crate::client::{notation, random_id};
-use crate::core::command::AuctionRules;
-use crate::proto::api_level::Change;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -40,7 +38,7 @@ pub enum Verb {
         #[arg(long)]
         corrects_first_price: bool,
     },
-    /// Set or show how auctions end. At API level 5, an omitted rule keeps its value; below it, the rule gets its default
+    /// Set or show how auctions end. An omitted rule keeps its value
     AuctionRules(Rules),
 }
 
@@ -87,14 +85,14 @@ pub struct Amend {
 #[derive(Debug, clap::Args)]
 pub struct Rules {
     /// Duration by which an auction is extended if its price is outside the price bands, such as 2m; a bare number is
-    /// in seconds [default: the --auction duration of `market bands`]
+    /// in seconds [initially: the --auction duration of `market bands`]
     #[arg(long, value_name = "DURATION", value_parser = notation::seconds::<u32>)]
     extension: Option<u32>,
-    /// Maximum number of extensions of one auction, up to 20; 0 disables extensions [default: 3]
+    /// Maximum number of extensions of one auction, up to 20; 0 disables extensions [initially: 3]
     #[arg(long, value_name = "COUNT")]
     extensions: Option<u32>,
     /// Delay each timed end of an auction by a random time of up to this duration, such as 30s; a bare number is in
-    /// seconds [default: 0]
+    /// seconds [initially: 0]
     #[arg(long, value_name = "DURATION", value_parser = notation::seconds::<u32>)]
     random_end: Option<u32>,
     /// Secret number from which the delays of --random-end are derived; required if --random-end is used with --id or
@@ -175,14 +173,9 @@ async fn auction_rules(context: &mut Context, args: Rules) -> Result<(), CliErro
     if args.extension.or(args.extensions).or(args.random_end).is_none() && nearest_limit.is_none() {
         return show(context, &args.target.market, None, async |_, market| print_auction_rules(market)).await;
     }
-    let keeps = context.has(Change::FieldPresence);
     let rules = api::AuctionRules {
         extension_seconds: args.extension.unwrap_or(0),
-        extensions_max: args.extensions.unwrap_or(if keeps {
-            0
-        } else {
-            AuctionRules::default().extensions_max.into()
-        }),
+        extensions_max: args.extensions.unwrap_or(0),
         random_end_seconds: args.random_end.unwrap_or(0),
         nearest_limit: args.nearest_limit,
     };
@@ -197,7 +190,7 @@ async fn auction_rules(context: &mut Context, args: Rules) -> Result<(), CliErro
         None => u64::try_from(random_id().0 & u128::from(u64::MAX)).unwrap_or(u64::MAX).max(1),
     };
     let market = context.names.market(&args.target.market).await?.market;
-    let clear = context.cleared(api::ClearedSettings {
+    let clear = cleared(api::ClearedSettings {
         extension_seconds: args.extension == Some(0),
         extensions_max: args.extensions == Some(0),
         random_end_seconds: args.random_end == Some(0),
@@ -205,11 +198,5 @@ async fn auction_rules(context: &mut Context, args: Rules) -> Result<(), CliErro
         ..Default::default()
     });
     let set = api::SetAuctionRules { market_id: market.market_id, rules: Some(rules), seed, clear };
-    context.execute(args.target.key, Body::SetAuctionRules(set)).await?;
-    let old = market.auction_rules.filter(|_| !keeps).unwrap_or(rules);
-    warn_of_reset("--extension", &old.extension_seconds, &rules.extension_seconds);
-    warn_of_reset("--extensions", &old.extensions_max, &rules.extensions_max);
-    warn_of_reset("--random-end", &old.random_end_seconds, &rules.random_end_seconds);
-    warn_of_reset("--nearest-limit", &old.nearest_limit, &rules.nearest_limit);
-    Ok(())
+    context.execute(args.target.key, Body::SetAuctionRules(set)).await
 }

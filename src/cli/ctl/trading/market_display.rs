@@ -108,9 +108,7 @@ pub fn print_bands(named: &Market) -> Result<(), CliError> {
     let Some(bands) = named.market.bands else { return print("the market has no price bands") };
     let mut facts = Facts::default();
     facts.add("static", band(named, bands.static_band, named.market.auction_price));
-    // A node before version 0.3.0 reports no reference price.
-    let reference = nonzero(named.market.reference_price).unwrap_or(named.market.last_price);
-    facts.add("dynamic", band(named, bands.dynamic_band, reference));
+    facts.add("dynamic", band(named, bands.dynamic_band, named.market.reference_price));
     match bands.auction_seconds {
         0 => facts.add("on breach", "the order's remainder is cancelled"),
         seconds => facts.add("on breach", format!("an auction of {seconds} s")),

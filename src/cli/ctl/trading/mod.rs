@@ -5,6 +5,7 @@ mod candles;
 mod executions;
 pub mod fee_tier;
 mod hours;
+mod kept_calendar;
 pub mod market;
 mod market_admin;
 mod market_display;

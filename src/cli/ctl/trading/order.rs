@@ -298,7 +298,7 @@ async fn place_order(context: &mut Context, place: Place) -> Result<(), CliError
     };
     // An expiry time makes good-till-date the default time in force of a limit or stop order. This does not apply to a
     // plain market order, which never rests in the book.
-    let (expires_at, expires_after_seconds) = place.expiry.fields(&context.client).await?;
+    let (expires_at, expires_after_seconds) = place.expiry.fields();
     let ends = (expires_at != 0 || expires_after_seconds != 0)
         && (place.limit.is_some() || place.stop.is_some() || place.trail.is_some());
     let time_in_force = place.tif.or(ends.then_some(TimeInForce::Gtd));
@@ -366,7 +366,7 @@ async fn replace(
         let request = api::RepriceOrderRequest { account_id, order, limit_price, ..Default::default() };
         return context.operate(&key, request, &[]).await.map(drop);
     };
-    // Unlike AmendOrder, ReplaceOrder works at every feature level.
+    // The ids that earlier versions stored have the fingerprint of ReplaceOrder, not of AmendOrder.
     context.execute(key, Body::ReplaceOrder(api::ReplaceOrder { account_id, order, quantity, limit_price })).await
 }
 

@@ -3,8 +3,6 @@
 use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Period, warn};
 use crate::cli::table::{Table, nonzero, time};
 use crate::client::{amounts, api, notation};
-use crate::core::rules::POSITIONS_SINCE;
-use crate::proto::api_level::Change;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -16,8 +14,7 @@ pub enum Verb {
         /// Show only this market's base asset (symbol or id)
         #[arg(long)]
         market: Option<String>,
-        /// Show the result of the account's trades in each market instead, without transfers. This is the default at
-        /// API level 3, and in a cluster below feature level 4
+        /// Show the result of the account's trades in each market instead, without transfers
         #[arg(long)]
         by_market: bool,
         /// Like --by-market, as of just before this time, such as 2027-01-01 or 2026-12-31T17:00:00Z; UTC unless a
@@ -45,13 +42,12 @@ pub enum Verb {
 pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
     match verb {
         Verb::List { account, market, by_market, at, fresh } => {
-            let by_market = by_market || at.is_some() || !context.has(Change::PositionsByAsset);
             let request = api::ListPositionsRequest {
                 account_id: context.account(&account).await?,
                 market_id: context.market_id(market.as_deref()).await?,
                 at_time: at.unwrap_or(0),
                 consistency: fresh.consistency(),
-                by_asset: !by_market && context.client.has_feature_level(POSITIONS_SINCE).await?,
+                by_asset: !by_market && at.is_none(),
             };
             context.show_table(request, print_positions).await
         }
@@ -67,7 +63,9 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
             let print = async |context: &mut Context, response: &api::GetProfitResponse| {
                 if response.from_time != from_time {
                     let start = time(response.from_time);
-                    warn(&format!("the period starts at {start}, when the cluster was upgraded to feature level 5"));
+                    warn(&format!(
+                        "the period starts at {start}, when the cluster was upgraded to the rules of version 0.4.0"
+                    ));
                 }
                 print_profit(context, response, &currency).await
             };

@@ -2,7 +2,7 @@
 
 use crate::cli::ctl::base::values::{parse, positive};
 use crate::cli::ctl::base::words::{self, SelfTradePrevention};
-use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key};
+use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, cleared};
 use crate::cli::table::{Facts, Table, nonzero, time};
 use crate::client::api::{self, command::Body};
 use crate::client::names::Market;
@@ -10,6 +10,8 @@ use crate::client::notation;
 
 /// The name of the arguments of `quote set` in errors.
 const QUOTE: &str = "QUOTE";
+/// The window of a new protection.
+const WINDOW_DEFAULT_MS: u32 = 1_000;
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -88,9 +90,9 @@ pub struct Protect {
     /// Remove the protection for this asset
     #[arg(long, group = "limits", conflicts_with_all = ["traded_max", "net_max", "block"])]
     none: bool,
-    /// Length of a window, such as 500ms. At API level 5, the default applies only to a new protection
-    #[arg(long, value_name = "DURATION", default_value = "1s", value_parser = notation::milliseconds::<u32>)]
-    window: u32,
+    /// Length of a window, such as 500ms [default: unchanged; 1s for a new protection]
+    #[arg(long, value_name = "DURATION", value_parser = notation::milliseconds::<u32>)]
+    window: Option<u32>,
     /// Time for which new quotes are rejected. With 0, they are rejected until `quote reset`
     #[arg(long, value_name = "DURATION", value_parser = notation::milliseconds::<u32>)]
     block: Option<u32>,
@@ -162,12 +164,15 @@ async fn set_protection(context: &mut Context, protect: Protect) -> Result<(), C
         _ => Ok(0),
     };
     let account_id = context.account(&protect.account).await?;
-    let mut window_ms = protect.window;
-    if context.keeps("--window") {
-        let quotes = context.client.call(&api::GetQuotesRequest { account_id, ..Default::default() }).await?;
-        let current = quotes.protections.iter().filter_map(|it| it.limits).find(|it| it.asset_id == asset.asset_id);
-        window_ms = current.filter(|_| !protect.none).map_or(window_ms, |it| it.window_ms);
-    }
+    let window_ms = match protect.window {
+        Some(window_ms) => window_ms,
+        None if protect.none => WINDOW_DEFAULT_MS,
+        None => {
+            let quotes = context.client.call(&api::GetQuotesRequest { account_id, ..Default::default() }).await?;
+            let current = quotes.protections.iter().filter_map(|it| it.limits).find(|it| it.asset_id == asset.asset_id);
+            current.map_or(WINDOW_DEFAULT_MS, |it| it.window_ms)
+        }
+    };
     let set = api::SetQuoteProtection {
         account_id,
         asset_id: asset.asset_id,
@@ -175,7 +180,7 @@ async fn set_protection(context: &mut Context, protect: Protect) -> Result<(), C
         traded_max: limit("--traded-max", &protect.traded_max)?,
         net_max: limit("--net-max", &protect.net_max)?,
         block_ms: protect.block.unwrap_or(0),
-        clear: context.cleared(api::ClearedSettings {
+        clear: cleared(api::ClearedSettings {
             all: protect.none,
             traded_max: is_removed(&protect.traded_max),
             net_max: is_removed(&protect.net_max),
