@@ -89,8 +89,8 @@ class Node:
         return grpc.secure_channel(self.cluster.endpoint(1), credentials, options)
 
     def new_id(self) -> bytes:
-        """Returns an unused command id."""
-        return next(self._ids).to_bytes(16, "big")
+        """Returns an unused command id. It starts with the time in milliseconds, so that any principal may use it."""
+        return (time.time_ns() // 1_000_000).to_bytes(6, "big") + next(self._ids).to_bytes(10, "big")
 
     def new_number(self) -> int:
         """Returns an unused id for an account, asset, market or plant."""

@@ -181,7 +181,11 @@ CASES: dict[str, Case] = {
     # Work orders
     "CreateWorkOrder": state.work_order(BIKE)[1],
     "ReleaseWorkOrder": lambda node: {"work_order_id": create(node, state.work_order(BIKE))},
-    "SetWorkOrder": lambda node: {"work_order_id": issued_order(node), "change": "WORK_ORDER_CHANGE_CLOSE"},
+    "SetWorkOrder": lambda node: {
+        "work_order_id": issued_order(node),
+        "change": "WORK_ORDER_CHANGE_CLOSE",
+        "unused_materials": "UNUSED_MATERIALS_SCRAP",
+    },
     "IssueMaterials": lambda node: {"work_order_id": issued_order(node), "materials": [material(FRAME)]},
     "ReturnMaterials": lambda node: {"work_order_id": issued_order(node), "material": material(FRAME)},
     "ReleaseIssuedLot": lambda node: {"work_order_id": issued_order(node), "asset_id": FRAME, "lot": "FIRST", "reason": "TEST"},

@@ -42,7 +42,8 @@ def tomorrow() -> int:
 
 
 def asset(number: int, kind: str = "MATERIAL") -> Command:
-    return command("CreateAsset", asset_id=number, code=f"A{number}", kind=f"ASSET_KIND_{kind}")
+    scale = 2 if kind == "CURRENCY" else 0
+    return command("CreateAsset", asset_id=number, code=f"A{number}", scale=scale, kind=f"ASSET_KIND_{kind}")
 
 
 def account(number: int, name: str, kind: str = "LIABILITY") -> Command:
