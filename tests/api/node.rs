@@ -9,6 +9,7 @@ use counterfoil::config::{Config, MemberConfig};
 use counterfoil::core::rules::LEVEL_NEWEST;
 use counterfoil::net::{Dial, dial_tcp};
 use counterfoil::node::Node;
+use counterfoil::proto::keys::generated_id;
 use counterfoil::proto::v1 as pb;
 use counterfoil::proto::v1::command::Body;
 use counterfoil::store::Disk;
@@ -140,21 +141,46 @@ impl TestCluster {
         &self.nodes[0]
     }
 
-    /// Restarts each node with support for the newest feature level, and raises the level.
+    /// Stops every node, restarts all with support for the newest feature level and without a hold, and waits until the
+    /// cluster serves at that level.
     pub async fn upgrade(&mut self) {
-        for (node, config) in self.nodes.iter_mut().zip(&mut self.configs) {
-            node.node.take().expect("a running node").shutdown().await;
-            wait_until_released(config).await;
-            config.raft.level_known = LEVEL_NEWEST;
-            node.node = Some(Node::start(config.clone()).await.expect("the node restarts"));
+        for index in 0..self.nodes.len() {
+            self.stop_node(index).await;
         }
+        for index in 0..self.nodes.len() {
+            self.start_node(index, |config| {
+                config.raft.level_known = LEVEL_NEWEST;
+                config.cluster.hold_level = 0;
+            })
+            .await;
+        }
+        self.wait_for_level(LEVEL_NEWEST).await;
+    }
+
+    /// Waits until every running node has applied this feature level, and a leader accepts commands.
+    pub async fn wait_for_level(&self, level: u32) {
         let deadline = Instant::now() + TIMEOUT;
-        let mut operator = ClusterServiceClient::new(self.nodes[0].channel.clone());
-        let request = pb::UpgradeClusterRequest {};
-        while !operator.upgrade_cluster(request).await.is_ok_and(|it| it.get_ref().feature_level == LEVEL_NEWEST) {
-            assert!(Instant::now() < deadline, "the cluster was not upgraded");
-            tokio::time::sleep(Duration::from_millis(50)).await;
+        for node in self.nodes.iter().filter_map(|node| node.node.as_ref()) {
+            while node.replica().principals().access_policy().level != level {
+                assert!(Instant::now() < deadline, "the cluster did not reach feature level {level}");
+                tokio::time::sleep(Duration::from_millis(20)).await;
+            }
         }
+        self.leader().await;
+    }
+
+    /// Shuts down one node, unless it is down.
+    pub async fn stop_node(&mut self, index: usize) {
+        if let Some(node) = self.nodes[index].node.take() {
+            node.shutdown().await;
+            wait_until_released(&self.configs[index]).await;
+        }
+    }
+
+    /// Starts a node that is down, after applying `change` to its configuration.
+    pub async fn start_node(&mut self, index: usize, change: impl FnOnce(&mut Config)) {
+        change(&mut self.configs[index]);
+        self.nodes[index].node = Some(Node::start(self.configs[index].clone()).await.expect("the node restarts"));
     }
 
     /// Shuts down every node.
@@ -240,10 +266,10 @@ pub fn free_address() -> SocketAddr {
     (Ipv4Addr::LOCALHOST, free_port()).into()
 }
 
-/// Returns a command id that is unique within this process.
+/// Returns a command id that is unique within this process, and that every principal may use.
 pub fn fresh_id() -> Bytes {
     static NEXT: AtomicU64 = AtomicU64::new(1);
-    id(u128::from(NEXT.fetch_add(1, Ordering::Relaxed)))
+    id(generated_id(NEXT.fetch_add(1, Ordering::Relaxed).into()).0)
 }
 
 pub fn id(number: u128) -> Bytes {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use openraft::{Config, SnapshotPolicy};
 
-use counterfoil_core::rules::LEVEL_NEWEST;
+use counterfoil_core::rules::{LEVEL_FLOOR, LEVEL_NEWEST};
 use counterfoil_store::identity::ClusterId;
 
 /// Maximum payload bytes of log entries read, sent or applied in one step. A step has at least one entry.
@@ -111,8 +111,10 @@ pub struct ReplicationConfig {
     pub append_entries_max: u64,
     /// Maximum number of reads queued for the apply thread.
     pub reads_max: usize,
-    /// The highest feature level that this node advertises. Upgrade tests lower it.
+    /// The highest feature level that this node supports. Tests lower it to imitate an older version.
     pub level_known: u32,
+    /// The feature level above which this node does not allow the cluster to rise. It does not apply below the floor.
+    pub hold_level: Option<u32>,
 }
 
 impl Default for ReplicationConfig {
@@ -143,6 +145,7 @@ impl Default for ReplicationConfig {
             append_entries_max: 1024,
             reads_max: 4096,
             level_known: LEVEL_NEWEST,
+            hold_level: None,
         }
     }
 }
@@ -204,6 +207,11 @@ impl ReplicationConfig {
             }
         }
         Ok(())
+    }
+
+    /// Returns the lowest feature level at which this node serves clients, and that its peers must support.
+    pub(crate) fn level_floor(&self) -> u32 {
+        LEVEL_FLOOR.min(self.level_known)
     }
 
     /// Returns the longest round-trip time between two nodes at which heartbeat responses arrive in time. openraft

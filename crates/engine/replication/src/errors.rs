@@ -33,6 +33,9 @@ pub enum ReadError {
     /// This node did not apply the required log index or event sequence in time. Retryable.
     #[error("timed out waiting for this node to apply the log entries that the read requires")]
     TimedOut,
+    /// This node has not yet applied the raise to the lowest feature level that it serves. Retryable.
+    #[error("this node has not yet reached the lowest feature level that it serves")]
+    BelowFloor,
     /// Too many reads are waiting.
     #[error("too many reads are waiting")]
     Overloaded,

@@ -56,7 +56,7 @@ pub use health::status::{Leadership, PeerStatus, Role, Status};
 pub use leadership::history::TermLeader;
 pub use leadership::transfer::TransferError;
 pub use membership::absence::{Absence, MissingNode};
-pub use membership::upgrade::LevelChange;
+pub use membership::upgrade::{LevelChange, UpgradeBlockers};
 pub use principals::{AccessPolicy, Principals};
 pub use raft::log_store::LogStore;
 pub use raft::state_machine::{LocalSnapshot, Received, SnapshotBuilder, SnapshotData, StateMachine};

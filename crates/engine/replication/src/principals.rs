@@ -3,8 +3,7 @@
 //! The apply thread maintains the copy, so that authorization never waits for that thread. A revocation takes effect in
 //! the copy before this node publishes the entry's position or responds to the command.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
-use std::sync::atomic::{AtomicUsize, Ordering};
+use std::collections::{BTreeMap, HashMap};
 use std::sync::{Arc, OnceLock, PoisonError, RwLock, RwLockReadGuard};
 
 use tokio::sync::watch;
@@ -15,9 +14,7 @@ use counterfoil_core::access::{ApprovalsSummary, Directory, PrincipalEntry};
 use counterfoil_core::command::{RateLimits, SignIn};
 use counterfoil_core::event::Right;
 use counterfoil_core::rules::LEVEL_FIRST;
-use counterfoil_core::types::{
-    AccountId, AccountName, CommandId, MarketId, PrincipalId, PrincipalName, Role, Timestamp,
-};
+use counterfoil_core::types::{AccountId, AccountName, CommandId, PrincipalId, PrincipalName, Role, Timestamp};
 use counterfoil_machine as machine;
 use counterfoil_store::engine::Engine;
 
@@ -31,10 +28,6 @@ struct PrincipalsInner {
     /// The current policy. Also signals every change of permissions.
     access_policy: watch::Sender<AccessPolicy>,
     clock: OnceLock<Clock>,
-    /// The markets whose prices only some clients may send and receive.
-    fine_markets: RwLock<BTreeSet<MarketId>>,
-    /// Their number, which is read for every request.
-    fine_market_count: AtomicUsize,
     approvals: RwLock<Arc<ApprovalsSummary>>,
 }
 
@@ -116,11 +109,6 @@ impl Principals {
 
     /// Copies the changes from the engine's state.
     pub(crate) fn follow(&self, engine: &mut Engine) {
-        let fine_markets = engine.ledger().fine_markets();
-        if fine_markets.len() != self.0.fine_market_count.load(Ordering::Acquire) {
-            self.0.fine_markets.write().unwrap_or_else(PoisonError::into_inner).extend(fine_markets);
-            self.0.fine_market_count.store(fine_markets.len(), Ordering::Release);
-        }
         let names = engine.take_new_names();
         if !names.is_empty() {
             // Do not notify the subscribers. Naming an account can only add permissions, through a role over a name
@@ -160,18 +148,6 @@ impl Principals {
     #[must_use]
     pub fn access_policy(&self) -> AccessPolicy {
         *self.0.access_policy.borrow()
-    }
-
-    /// Returns whether any market has prices with further decimal places.
-    #[must_use]
-    pub fn has_fine_markets(&self) -> bool {
-        self.0.fine_market_count.load(Ordering::Acquire) > 0
-    }
-
-    /// Returns whether a market's prices have further decimal places.
-    #[must_use]
-    pub fn is_fine_market(&self, market: MarketId) -> bool {
-        self.0.fine_markets.read().unwrap_or_else(PoisonError::into_inner).contains(&market)
     }
 
     /// Subscribes to changes of the access policy and of permissions.

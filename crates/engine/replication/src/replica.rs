@@ -2,8 +2,8 @@
 
 use std::future::Future;
 use std::pin::Pin;
-use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll};
 use std::time::Duration;
 
@@ -29,6 +29,7 @@ use crate::health::status::{self, Leadership, Status};
 use crate::leadership::read_index::ReadIndex;
 use crate::leadership::vote_floor::VoteFloor;
 use crate::membership::absence::MissingNodes;
+use crate::membership::upgrade::UpgradeBlockers;
 use crate::principals::Principals;
 use crate::raft::invariants::Invariants;
 use crate::raft::log_store::LogStore;
@@ -107,8 +108,9 @@ pub(crate) struct ReplicaInner {
     pub stopping: AtomicBool,
     /// Whether requests from peers are served. Cleared shortly before Raft stops.
     serves_peers: watch::Sender<bool>,
-    /// Whether the cluster's initial feature level is set. Commands and linearizable reads are not accepted before that.
+    /// Whether [`Replica::settle`] has finished, or has nothing to do. Commands are not accepted before that.
     pub level_settled: Arc<AtomicBool>,
+    pub upgrade_blockers: Mutex<UpgradeBlockers>,
     /// Whether this node has checked that its cluster is not superseded, and has the right ledger. Commands and
     /// linearizable reads are not accepted before that.
     pub start_checked: AtomicBool,
@@ -135,7 +137,7 @@ impl Replica {
     /// Starts Raft from the data on disk. The log, persister and apply threads must be running, because entries known
     /// to be committed are applied before this returns. The node must then run [`Self::supervise`],
     /// [`Self::exchange_digests`] and the service's [`Service::router`]. Proposals are refused until
-    /// [`Self::start_serving`] is called and, in a new cluster, [`Self::settle`] has finished.
+    /// [`Self::start_serving`] is called and [`Self::settle`] has finished.
     ///
     /// Raft and its connections run on the runtime that polls the returned future.
     ///
@@ -163,9 +165,13 @@ impl Replica {
         apply.applied().await.map_err(|error| apply.faults().get().unwrap_or_else(|| stopped(&error)))?;
         peers.roster().set_members(status::metrics(&raft).membership_config.membership());
         let receiver = Receiver::new(apply.clone(), Arc::new(peers.config().clone()));
-        let settled = apply.published().borrow().sequence > Sequence(0);
-        let level_settled = Arc::new(AtomicBool::new(settled));
-        let read_index = ReadIndex::new(raft.clone(), peers.clone(), Arc::clone(&level_settled));
+        let published = apply.published();
+        let has_events = move || published.borrow().sequence > Sequence(0);
+        let is_newest = apply.principals().access_policy().level >= peers.config().level_known;
+        let level_settled = Arc::new(AtomicBool::new(is_newest && has_events()));
+        let settled = Arc::clone(&level_settled);
+        let is_set_up = move || settled.load(Ordering::Relaxed) || has_events();
+        let read_index = ReadIndex::new(raft.clone(), peers.clone(), is_set_up);
         let shared = ReplicaInner {
             raft,
             apply,
@@ -174,6 +180,7 @@ impl Replica {
             stopping: AtomicBool::new(false),
             serves_peers: watch::Sender::new(true),
             level_settled,
+            upgrade_blockers: Mutex::default(),
             start_checked: AtomicBool::new(false),
             read_index,
             receiver,
@@ -396,10 +403,15 @@ impl Replica {
         status::status(&self.shared.raft, applied, measured, own, &under_repair, self.shared.presence.absent())
     }
 
-    /// Returns whether this node can serve clients: it is, or follows, a leader with a quorum. The result stays `true`
-    /// during a normal election.
+    /// Returns whether this node can serve clients: it is, or follows, a leader with a quorum, and has reached the
+    /// floor. The result stays `true` during a normal election.
     #[must_use]
     pub fn can_serve(&self) -> bool {
+        self.is_led() && !self.is_below_floor()
+    }
+
+    /// Returns whether this node is, or follows, a leader with a quorum.
+    pub(crate) fn is_led(&self) -> bool {
         !self.shared.stopping.load(Ordering::Relaxed)
             && self.shared.peers.cluster_metrics().led_within(self.leader_silence_max())
     }

@@ -93,8 +93,8 @@ pub enum Verb {
         #[command(flatten)]
         at: Addresses,
     },
-    /// Raise the feature level (the version of the ledger's rules) to enable the features of a new release. Every
-    /// member must already run that release, and downgrading is not possible afterwards
+    /// Wait for the feature level (the version of the ledger's rules) to rise, or show which member blocks it. The
+    /// leader raises the level by itself once every member runs the new release without `cluster.hold_level`
     Upgrade,
     /// Change the log filter of the first node that responds, until that node restarts
     LogFilter {
@@ -104,7 +104,6 @@ pub enum Verb {
         filter: String,
     },
     /// Transfer leadership to another node
-    #[command(alias = "transfer-leadership")]
     Transfer {
         /// Id of the new leader [default: the most up-to-date follower]
         #[arg(default_value_t = 0, hide_default_value = true)]
@@ -260,7 +259,7 @@ fn ids(status: &api::GetStatusResponse) -> String {
     }
 }
 
-/// Formats the node's version, its commit if it reports one, and the highest feature level that it supports.
+/// Formats the node's version, its commit if the build has one, and the highest feature level that it supports.
 fn version(status: &api::GetStatusResponse) -> String {
     let commit = if status.commit.is_empty() { String::new() } else { format!("commit {}, ", status.commit) };
     format!("version {} ({commit}highest feature level {})", status.version, status.feature_level_known)
@@ -269,7 +268,7 @@ fn version(status: &api::GetStatusResponse) -> String {
 fn feature_level(status: &api::GetStatusResponse) -> String {
     let api::GetStatusResponse { feature_level: now, feature_level_known: known, .. } = status;
     if now < known {
-        format!("{now}; `ctl cluster upgrade` raises it to {known} when every member runs this version")
+        format!("{now}; it rises to {known} when every member runs this version without cluster.hold_level")
     } else {
         now.to_string()
     }

@@ -26,7 +26,8 @@ pub struct RaftConfig {
     pub kept_entries: u64,
     /// Maximum offset of a node's clock from cluster time, in milliseconds.
     pub clock_offset_max_ms: u64,
-    /// The highest feature level that the node advertises. Not a configuration key: only upgrade tests lower it.
+    /// The highest feature level that the node supports. Not a configuration key: tests lower it to imitate an older
+    /// version.
     #[serde(skip)]
     pub level_known: u32,
 }

@@ -141,6 +141,11 @@ impl ApplyHandle {
         self.shared.state_bytes.load(Ordering::Relaxed)
     }
 
+    /// Returns the index of the last entry since the start that raised the feature level of a ledger with events.
+    pub(crate) fn raised_at(&self) -> Option<LogIndex> {
+        Some(self.shared.raised_at.load(Ordering::Acquire)).filter(|index| *index != 0).map(LogIndex)
+    }
+
     /// Returns the readers of the event history.
     #[must_use]
     pub fn readers(&self) -> &Readers {

@@ -24,7 +24,7 @@ use crate::principals::Principals;
 use crate::raft::codec;
 use crate::types::{Applied, AppliedPosition, Membership, NodeId, Reply};
 use counterfoil_core::DecodeError;
-use counterfoil_core::types::Stamp;
+use counterfoil_core::types::{Sequence, Stamp};
 use counterfoil_machine::{self as machine, Instant, lock};
 use counterfoil_store::StoreError;
 use counterfoil_store::engine::{Engine, Entry, Preparer};
@@ -40,6 +40,8 @@ struct ApplyInner {
     member_ids: Mutex<MemberIds>,
     principals: Principals,
     state_bytes: AtomicU64,
+    /// The index of the last entry since the start that raised the feature level of a ledger with events, or zero.
+    raised_at: AtomicU64,
     longest_step: Mutex<LongestStep>,
     longest_entry: Mutex<LongestEntry>,
 }
@@ -123,6 +125,7 @@ pub fn apply_thread(mut engine: Engine, reads_max: usize, faults: FaultCell) -> 
         member_ids: Mutex::new(MemberIds::of(&engine).unwrap_or_default()),
         principals,
         state_bytes: AtomicU64::new(engine.state_bytes()),
+        raised_at: AtomicU64::new(0),
         longest_step: Mutex::default(),
         longest_entry: Mutex::default(),
     });
@@ -254,6 +257,8 @@ impl ApplyThread {
         QueuedEntry { entry: (entry, responder), prepared, permit }: QueuedEntry,
     ) -> Result<(), Fault> {
         let (position, started) = (codec::position(entry.log_id), Instant::now());
+        let level = self.engine.ledger().feature_level();
+        let has_events = self.engine.ledger().sequence() > Sequence(0);
         let executed = match &entry.payload {
             EntryPayload::Blank => self.engine.execute(position, Entry::Blank)?,
             EntryPayload::Membership(membership) => {
@@ -265,6 +270,9 @@ impl ApplyThread {
                 self.engine.execute(position, Entry::Commands(prepared))?
             }
         };
+        if has_events && self.engine.ledger().feature_level() != level {
+            self.shared.raised_at.store(position.index.0, Ordering::Release);
+        }
         self.shared.principals.follow(&mut self.engine);
         let (shared, applied) = (Arc::clone(&self.shared), published(&self.engine));
         let is_proposal = matches!(entry.payload, EntryPayload::Normal(_));

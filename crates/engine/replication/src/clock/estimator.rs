@@ -48,8 +48,7 @@ struct Interval {
 struct Sample {
     /// The monotonic time of the request.
     sent: Nanos,
-    /// `None` if the member runs a release that does not report its clock.
-    interval: Option<Interval>,
+    interval: Interval,
 }
 
 /// The measured clocks of one set of voters, and how many of them form a quorum.
@@ -98,26 +97,13 @@ pub(super) struct Estimator {
     state: ClockState,
     /// Cluster time minus monotonic time, from the last evaluation that had a result.
     base: Option<Nanos>,
-    /// Whether a full quorum agreed with `base`. During a rolling upgrade, `base` may rest on fewer clocks, because
-    /// nodes that run an older release report no clock.
-    is_confirmed: bool,
     evaluated_at: Nanos,
 }
 
 impl Estimator {
     pub fn new(me: NodeId, offset_max: Nanos, age_max: Nanos) -> Self {
         let (voters, samples) = (Vec::new(), BTreeMap::new());
-        Self {
-            me,
-            offset_max,
-            age_max,
-            voters,
-            samples,
-            state: ClockState::Unknown,
-            base: None,
-            is_confirmed: false,
-            evaluated_at: 0,
-        }
+        Self { me, offset_max, age_max, voters, samples, state: ClockState::Unknown, base: None, evaluated_at: 0 }
     }
 
     pub fn set_voters(&mut self, voters: &[BTreeSet<NodeId>]) {
@@ -128,9 +114,9 @@ impl Estimator {
 
     /// Records that a member's wall clock showed `wall` between the monotonic times `sent` and `received`. The member
     /// may be this node.
-    pub fn record(&mut self, node: NodeId, (sent, received): (Nanos, Nanos), wall: Option<Nanos>) {
+    pub fn record(&mut self, node: NodeId, (sent, received): (Nanos, Nanos), wall: Nanos) {
         if self.samples.get(&node).is_none_or(|previous| previous.sent <= sent) {
-            let interval = wall.map(|wall| Interval { earliest: wall - received, latest: wall - sent });
+            let interval = Interval { earliest: wall - received, latest: wall - sent };
             self.samples.insert(node, Sample { sent, interval });
         }
     }
@@ -141,7 +127,7 @@ impl Estimator {
         self.samples.retain(|_, sample| now - sample.sent <= age_max);
         // If the last evaluation has expired, either the process was paused or the monotonic clock jumped. The last
         // agreed time then cannot be extrapolated (holdover).
-        let can_hold_over = self.is_confirmed && self.is_current(now);
+        let can_hold_over = matches!(self.state, ClockState::Agreed | ClockState::Holdover) && self.is_current(now);
         self.evaluated_at = now;
         (self.state, self.base) = match self.measure() {
             Some((ClockState::Agreed, base)) => (ClockState::Agreed, Some(base)),
@@ -149,17 +135,6 @@ impl Estimator {
             Some((state, base)) => (state, Some(base)),
             None => (ClockState::Unknown, self.base),
         };
-        self.is_confirmed = match self.state {
-            ClockState::Agreed => self.has_quorum_of_clocks(),
-            ClockState::Holdover => true,
-            ClockState::LowerBound | ClockState::Unknown => false,
-        };
-    }
-
-    /// Returns whether a majority of each set of voters has reported its clock.
-    fn has_quorum_of_clocks(&self) -> bool {
-        let reported = |voters: &BTreeSet<NodeId>| voters.iter().filter_map(|id| self.interval_of(*id)).count();
-        self.voters.iter().all(|voters| reported(voters) >= majority(voters.len()))
     }
 
     /// Computes cluster time from the current samples alone, ignoring earlier evaluations. Returns `None` if no quorum
@@ -183,23 +158,13 @@ impl Estimator {
 
     /// Returns the clocks of a set of voters, or `None` if no majority of them has responded.
     fn clocks_of(&self, voters: &BTreeSet<NodeId>) -> Option<VoterClocks> {
-        if voters.iter().filter(|id| self.samples.contains_key(*id)).count() < majority(voters.len()) {
-            return None;
-        }
-        let mut intervals: Vec<Interval> = voters.iter().filter_map(|id| self.interval_of(*id)).collect();
-        if intervals.len() >= majority(voters.len()) {
-            return Some(VoterClocks { intervals, quorum: majority(voters.len()) });
-        }
-        // A rolling upgrade is in progress, and the majority includes nodes that report no clock. Use only the nodes
-        // that report one.
-        if intervals.is_empty() {
-            intervals.push(self.interval_of(self.me)?);
-        }
-        Some(VoterClocks { quorum: majority(intervals.len()), intervals })
+        let intervals: Vec<Interval> = voters.iter().filter_map(|id| self.interval_of(*id)).collect();
+        let quorum = majority(voters.len());
+        (intervals.len() >= quorum).then_some(VoterClocks { intervals, quorum })
     }
 
     fn interval_of(&self, node: NodeId) -> Option<Interval> {
-        self.samples.get(&node)?.interval
+        self.samples.get(&node).map(|sample| sample.interval)
     }
 
     fn is_current(&self, now: Nanos) -> bool {
@@ -225,7 +190,7 @@ impl Estimator {
     pub fn offsets(&self) -> impl Iterator<Item = (NodeId, Nanos)> {
         let base = self.base.filter(|_| self.state != ClockState::Unknown);
         self.samples.iter().filter_map(move |(id, sample)| {
-            let (base, interval) = (base?, sample.interval?);
+            let (base, interval) = (base?, sample.interval);
             Some((*id, base.max(interval.earliest).min(interval.latest) - base))
         })
     }

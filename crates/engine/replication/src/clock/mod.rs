@@ -94,7 +94,7 @@ impl Clock {
         let mut estimator = self.0.estimator.write().unwrap_or_else(PoisonError::into_inner);
         change(&mut estimator);
         let (before, wall, after) = (Instant::now(), machine::unix_ns(), Instant::now());
-        estimator.record(self.0.me, (self.monotonic(before), self.monotonic(after)), Some(wall.into()));
+        estimator.record(self.0.me, (self.monotonic(before), self.monotonic(after)), wall.into());
         estimator.evaluate(self.monotonic(after));
     }
 
@@ -104,9 +104,9 @@ impl Clock {
     }
 
     /// Records the wall clock in a response that has just arrived, to a request that was sent at `sent`.
-    pub(crate) fn record(&self, peer: NodeId, sent: Instant, clock_ns: Option<u64>) {
+    pub(crate) fn record(&self, peer: NodeId, sent: Instant, clock_ns: u64) {
         let round_trip = (self.monotonic(sent), self.monotonic(Instant::now()));
-        self.update(|estimator| estimator.record(peer, round_trip, clock_ns.map(Nanos::from)));
+        self.update(|estimator| estimator.record(peer, round_trip, clock_ns.into()));
     }
 
     /// Returns cluster time, or `None` while it is unknown: before a quorum has responded, or when the samples have

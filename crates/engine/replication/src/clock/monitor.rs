@@ -9,7 +9,6 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use tokio::time::{Instant, sleep};
-use tonic::Code;
 
 use super::{ClockState, ClockStatus, SAMPLE_INTERVAL};
 use crate::health::status;
@@ -128,11 +127,8 @@ impl Replica {
         let peers = &self.shared.peers;
         let request = pb::GetClockRequest { header: Some(peers.route(id).header()) };
         let sent = Instant::now();
-        match peers.call(id, node, peers.config().call_timeout, &request).await {
-            Ok(response) => peers.clock().record(id, sent, Some(response.clock_ns)),
-            // The peer is reachable, but runs a release that reports no clock.
-            Err(status) if status.code() == Code::Unimplemented => peers.clock().record(id, sent, None),
-            Err(_) => {}
+        if let Ok(response) = peers.call(id, node, peers.config().call_timeout, &request).await {
+            peers.clock().record(id, sent, response.clock_ns);
         }
     }
 

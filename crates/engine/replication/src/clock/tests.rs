@@ -35,7 +35,7 @@ impl Fixture {
     /// Samples a clock that is wrong by `error`. The request is delayed by `there`, and the response by `back`.
     fn sample(&mut self, node: NodeId, error: Nanos, (there, back): (Nanos, Nanos)) {
         let wall = self.epoch + self.now - back + error;
-        self.estimator.record(node, (self.now - back - there, self.now), Some(wall));
+        self.estimator.record(node, (self.now - back - there, self.now), wall);
     }
 
     /// Lets a second pass, and samples clocks with these errors without delay. Returns [`Self::evaluate`].
@@ -124,27 +124,6 @@ fn joint_consensus_requires_both_majorities() {
 }
 
 #[test]
-fn peers_that_report_no_clock_neither_block_nor_confirm() {
-    let upgrading = |old: &[NodeId], errors: &[(NodeId, Nanos)]| {
-        let mut fixture = Fixture::new(&[&[1, 2, 3]]);
-        old.iter().for_each(|node| fixture.estimator.record(*node, (0, 0), None));
-        fixture.step(errors)
-    };
-    assert_eq!(upgrading(&[2], &[(1, 0)]), CORRECT, "node 3 is being upgraded");
-    assert_eq!(upgrading(&[2, 3], &[(1, HOUR)]), (ClockState::Agreed, Some(HOUR)), "as in the previous release");
-    assert_eq!(upgrading(&[3], &[(1, HOUR), (2, 0)]), (ClockState::LowerBound, Some(0)));
-}
-
-#[test]
-fn a_time_that_no_quorum_confirmed_is_not_held_over() {
-    let mut fixture = Fixture::new(&[&[1, 2, 3]]);
-    // Node 3 runs the previous release, and responds first.
-    fixture.estimator.record(3, (0, 0), None);
-    assert_eq!(fixture.step(&[(1, YEAR)]), (ClockState::Agreed, Some(YEAR)));
-    assert_eq!(fixture.step(&[(1, YEAR), (2, 0)]), (ClockState::LowerBound, Some(0)));
-}
-
-#[test]
 fn a_suspended_machine_is_late_until_its_peers_respond() {
     let mut fixture = Fixture::new(&[&[1, 2, 3]]);
     assert_eq!(fixture.step(&[(1, 0), (2, 0), (3, 0)]), CORRECT);
@@ -217,6 +196,6 @@ fn credentials_expire_by_the_time_of_the_majority() {
     clock.tick(&[BTreeSet::from([1, 2, 3])]);
     assert_eq!(clock.now(), None);
     // Both peers show 1971, so this machine's clock is the outlier.
-    [2, 3].into_iter().for_each(|peer| clock.record(peer, Instant::now(), Some(YEAR as u64)));
+    [2, 3].into_iter().for_each(|peer| clock.record(peer, Instant::now(), YEAR as u64));
     assert!((YEAR - HOUR..YEAR + HOUR).contains(&Nanos::from(principals.now().0)));
 }

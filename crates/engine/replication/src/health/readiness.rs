@@ -17,7 +17,7 @@ pub enum NotReadyReason {
     NoLeader,
     /// The node was added as a learner, and may still be missing most of the log.
     Learner,
-    /// The node's state lags behind the leader's commit index.
+    /// The node's state lags behind the leader's commit index, or is still below the lowest feature level that it serves.
     CatchingUp,
 }
 
@@ -55,8 +55,8 @@ impl Replica {
             return Some(NotReadyReason::Stopping);
         }
         let status = self.status();
-        let is_caught_up = self.shared.peers.cluster_metrics().is_caught_up();
-        unready(status.role, status.repair.now.is_some(), self.can_serve(), is_caught_up)
+        let is_caught_up = self.shared.peers.cluster_metrics().is_caught_up() && !self.is_below_floor();
+        unready(status.role, status.repair.now.is_some(), self.is_led(), is_caught_up)
     }
 }
 

@@ -1,5 +1,5 @@
-//! The supervision loop: it tracks whether this node may serve, whether Raft is running, and whether the log has grown
-//! enough for a snapshot.
+//! The supervision loop: it tracks whether this node may serve, whether Raft is running, and whether a snapshot
+//! is due.
 //!
 //! The loop also triggers a leader's heartbeats. It runs once per heartbeat interval anyway, and openraft's own
 //! heartbeat timer would wake an idle leader a second time.
@@ -91,7 +91,8 @@ impl Replica {
             if let Err(fatal) = running_state {
                 return self.raft_ended(&fatal);
             }
-            if self.growth_since_snapshot().requires_snapshot(shared.apply.state_bytes(), config)
+            let has_grown = self.growth_since_snapshot().requires_snapshot(shared.apply.state_bytes(), config);
+            if (has_grown || self.is_snapshot_due_after_raise())
                 && let Err(fatal) = self.take_snapshot().await
             {
                 return self.raft_ended(&fatal);
@@ -121,6 +122,14 @@ impl Replica {
             entries: end.saturating_sub(first),
             bytes: self.shared.log.bytes_of(LogIndex(first), LogIndex(end)),
         }
+    }
+
+    /// Returns whether the feature level was raised after the newest snapshot. Once there is a later snapshot, neither
+    /// a recovery nor the restore of a new backup executes the old rules.
+    pub(crate) fn is_snapshot_due_after_raise(&self) -> bool {
+        let Some(raised_at) = self.shared.apply.raised_at() else { return false };
+        let snapshot = self.shared.raft.metrics().borrow_watched().snapshot;
+        snapshot.is_none_or(|last| last.index < raised_at.0)
     }
 
     /// Starts a snapshot, unless one is being built.

@@ -168,9 +168,7 @@ impl Replica {
     }
 
     async fn probe_within(&self, id: NodeId, node: &Node, limit: Duration) -> ProbeResult {
-        let peers = &self.shared.peers;
-        let request = pb::GetStateRequest { header: Some(peers.route(id).header()) };
-        classify_probe(&peers.call(id, node, limit, &request).await)
+        classify_probe(&self.shared.peers.state_of(id, node, limit).await)
     }
 
     /// Waits until the leader has been silent for the minimum election timeout, is suspected by the failure detector,

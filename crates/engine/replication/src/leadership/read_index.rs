@@ -7,7 +7,6 @@
 //! after all of them arrived. A caller that finds no round in flight runs a private round, which saves a task and a
 //! channel. No other caller waits for a private round, because its future may be dropped or no longer polled.
 
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use futures::future::BoxFuture;
@@ -112,11 +111,11 @@ pub(crate) struct ReadIndex {
 }
 
 impl ReadIndex {
-    /// The leader confirms no read until `level_settled` is set. A node would otherwise take a new cluster for one at
-    /// feature level 1, and refuse valid requests.
-    pub fn new(raft: Raft, peers: Peers, level_settled: Arc<AtomicBool>) -> Self {
+    /// The leader confirms no read until `is_set_up`. A node would otherwise take a new cluster for one at feature
+    /// level 1 and without access control.
+    pub fn new(raft: Raft, peers: Peers, is_set_up: impl Fn() -> bool + Send + Sync + 'static) -> Self {
         let leader = raft.clone();
-        let here = rounds(move || match level_settled.load(Ordering::Relaxed) {
+        let here = rounds(move || match is_set_up() {
             true => Box::pin(confirm_as_leader(leader.clone())),
             false => Box::pin(std::future::ready(Err(ReadError::NoLeader))),
         });
@@ -174,7 +173,7 @@ async fn confirm_anywhere(raft: Raft, here: Arc<Rounds>, peers: Peers) -> ReadIn
 #[cfg(test)]
 mod tests {
     use std::future::{pending, ready};
-    use std::sync::atomic::AtomicU64;
+    use std::sync::atomic::{AtomicU64, Ordering};
 
     use futures::FutureExt as _;
 

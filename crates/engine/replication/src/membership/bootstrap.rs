@@ -18,7 +18,6 @@ use crate::fault::Fault;
 use crate::replica::Replica;
 use crate::transport::wire;
 use crate::types::{Membership, Node, NodeId};
-use counterfoil_core::rules::LEVEL_FIRST;
 use counterfoil_proto::raft::v1 as pb;
 use counterfoil_store::identity::DiskId;
 
@@ -96,15 +95,14 @@ impl Replica {
     /// Queries a node's state.
     pub(crate) async fn contact(&self, id: NodeId, node: &Node) -> Result<Contact, Status> {
         let peers = &self.shared.peers;
-        let request = pb::GetStateRequest { header: Some(peers.route(id).header()) };
-        let reply = peers.call(id, node, peers.config().call_timeout, &request).await.and_then(|response| {
+        let reply = peers.state_of(id, node, peers.config().call_timeout).await.and_then(|response| {
             let disks = |voters: pb::Voters| voters.disks.iter().map(|disk| wire::parse_disk(disk).ok()).collect();
             Ok(Contact {
                 follows: response.follows.map(disks),
                 initialized: response.initialized,
                 disk: wire::parse_disk(&response.disk)?,
-                // A node that runs Counterfoil's first release does not report its feature level.
-                level: response.feature_level.max(LEVEL_FIRST),
+                level: response.feature_level,
+                hold_level: Some(response.hold_level).filter(|level| *level != 0),
             })
         });
         reply.inspect_err(|status| tracing::debug!(id, %node, %status, "node did not respond"))
@@ -120,6 +118,8 @@ pub(crate) struct Contact {
     pub disk: DiskId,
     /// The highest feature level that it supports.
     pub level: u32,
+    /// The feature level at which it holds the cluster.
+    pub hold_level: Option<u32>,
     /// The disk ids of the voters in its log, unless it is one of them.
     follows: Option<Vec<Option<DiskId>>>,
 }

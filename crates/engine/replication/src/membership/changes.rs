@@ -20,7 +20,6 @@ use crate::health::status;
 use crate::membership::bootstrap::Contact;
 use crate::replica::Replica;
 use crate::types::{LogId, Membership, Node, NodeId, TypeConfig};
-use counterfoil_core::Ledger;
 
 /// Maximum lag behind the leader's log, in entries, at which a learner can become a voter.
 pub const PROMOTION_LAG_MAX: u64 = 1_000;
@@ -141,7 +140,7 @@ impl Replica {
                 "node {id} already belongs to a cluster; a new node must start with an empty data directory"
             ));
         }
-        let level = self.state().read(Ledger::format_level).await.map_err(|_| MembershipError::Unavailable)?;
+        let level = self.applied_level().max(self.level_floor());
         if contact.level < level {
             return refused(format!(
                 "node {id} supports feature levels up to {}, but the cluster is at {level}: upgrade that node",
@@ -323,7 +322,9 @@ impl Replica {
         // After the barrier, every change from earlier terms is applied.
         self.barrier().await.map_err(|error| match error {
             ReadError::ShuttingDown => MembershipError::ShuttingDown,
-            ReadError::NoLeader | ReadError::TimedOut | ReadError::Overloaded => MembershipError::Unavailable,
+            ReadError::NoLeader | ReadError::TimedOut | ReadError::BelowFloor | ReadError::Overloaded => {
+                MembershipError::Unavailable
+            }
         })?;
         let metrics = status::metrics(&self.shared.raft);
         if metrics.state != ServerState::Leader {

@@ -41,10 +41,7 @@ impl Peers {
             self.cluster().0,
             self.me()
         ));
-        // Set both keys. Older versions recognize only the identity error, which also makes them stop.
-        for key in [SUPERSEDED_METADATA, IDENTITY_ERROR_METADATA] {
-            status.metadata_mut().insert(key, MetadataValue::from_static("1"));
-        }
+        status.metadata_mut().insert(SUPERSEDED_METADATA, MetadataValue::from_static("1"));
         Err(status)
     }
 }

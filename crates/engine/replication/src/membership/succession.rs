@@ -62,7 +62,7 @@ impl Peers {
     /// Queries whichever node runs at the address of member `id`.
     async fn discover(&self, id: NodeId, node: &Node) -> Option<pb::DiscoverResponse> {
         let request = pb::DiscoverRequest { header: Some(self.route(id).header()) };
-        let reply = self.call(id, node, self.config().call_timeout, &request).await;
+        let reply = self.call_any_version(id, node, self.config().call_timeout, &request).await;
         reply.inspect_err(|status| tracing::debug!(%node, %status, "discovery request failed")).ok()
     }
 }

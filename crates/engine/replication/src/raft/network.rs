@@ -103,8 +103,8 @@ impl NetStreamAppend<TypeConfig> for Peer {
             if injected_bugs::is_active(Bug::MinorityCommits) && crate::injected_bugs::should_fake_acknowledgements() {
                 return Ok(crate::injected_bugs::fake_acknowledgements(input));
             }
-            let client =
-                self.peers.client(self.target, &self.node, ConnectionKind::Entries).map_err(|e| unreachable(&e))?;
+            let client = self.peers.client(self.target, &self.node, ConnectionKind::Entries).await;
+            let client = client.map_err(|status| unreachable(&status))?;
             append::open(client, self.peers.clone(), self.target, input).await
         })
     }
@@ -216,7 +216,7 @@ impl NetSnapshot<TypeConfig> for Peer {
         cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
         _option: RPCOption,
     ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
-        let client = self.peers.client(self.target, &self.node, ConnectionKind::Snapshots);
+        let client = self.peers.client(self.target, &self.node, ConnectionKind::Snapshots).await;
         let client = client.map_err(|status| StreamingError::Unreachable(Unreachable::new(&status)))?;
         let send = send::send(client, self.route(), &self.peers, vote, snapshot);
         tokio::select! {

@@ -2,7 +2,7 @@
 //!
 //! On a slow link, one request can take longer than the append timeout. Only the follower can tell that from a stall,
 //! because the leader's writes end in the network's buffers. It therefore sends a response without a result while it
-//! receives parts of a request. Older leaders cannot parse such a response, so a leader must request them.
+//! receives parts of a request. The leader requests these reports when it opens the stream.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};

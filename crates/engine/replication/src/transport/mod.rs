@@ -3,6 +3,7 @@
 pub(crate) mod append;
 pub(crate) mod arrival;
 pub(crate) mod commit_piggyback;
+pub(crate) mod floor;
 pub(crate) mod peers;
 pub(crate) mod service;
 pub(crate) mod timeline;

@@ -13,6 +13,7 @@ use bytes::Bytes;
 use openraft::errors::{RPCError, Unreachable};
 use tokio::runtime::Handle;
 use tokio::sync::Notify;
+use tokio::time::Instant;
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Response, Status};
 
@@ -24,6 +25,7 @@ use crate::leadership::liveness::{DroppedLease, UnansweredLeader};
 use crate::membership::fencing::SUPERSEDED_METADATA;
 use crate::membership::moves::Moves;
 use crate::membership::roster::Roster;
+use crate::transport::floor::PeerLevels;
 use crate::transport::wire::Route;
 use crate::types::{Node, NodeId, TypeConfig};
 use counterfoil_net::Dial;
@@ -84,6 +86,7 @@ struct PeersInner {
     dropped_lease: DroppedLease,
     unanswered_leader: UnansweredLeader,
     moves: Moves,
+    levels: PeerLevels,
 }
 
 impl std::fmt::Debug for Peers {
@@ -131,6 +134,7 @@ impl Peers {
             dropped_lease: DroppedLease::default(),
             unanswered_leader: UnansweredLeader::default(),
             moves: Moves::default(),
+            levels: PeerLevels::default(),
         };
         Ok(Self { shared: Arc::new(shared) })
     }
@@ -222,6 +226,10 @@ impl Peers {
         &self.shared.moves
     }
 
+    pub(super) fn levels(&self) -> &PeerLevels {
+        &self.shared.levels
+    }
+
     pub(crate) fn faults(&self) -> &FaultCell {
         &self.shared.faults
     }
@@ -258,7 +266,7 @@ impl Peers {
 
     /// Handles an error status from a peer. If the peer refuses this node's identity, this node stops.
     pub(crate) fn refused(&self, by: NodeId, status: &Status) {
-        // An earlier release does not compare timelines, so it mistakes a restored node for its own member.
+        // A leftover node of the cluster that this one was restored from mistakes this node for its own member.
         if self.roster().node(by).is_none() && !self.timelines().is_empty() {
             return;
         }
@@ -269,13 +277,15 @@ impl Peers {
         }
     }
 
-    /// Returns a client for a peer.
-    pub(crate) fn client(
+    /// Returns a client for a peer that supports the floor.
+    pub(crate) async fn client(
         &self,
         target: NodeId,
         node: &Node,
         connection_kind: ConnectionKind,
     ) -> Result<Client, Status> {
+        let config = self.config();
+        self.require_floor(target, node, config.connect_timeout + config.call_timeout).await?;
         Ok(RaftServiceClient::new(self.channel(target, node, connection_kind)?)
             .max_decoding_message_size(MESSAGE_BYTES_MAX)
             .max_encoding_message_size(MESSAGE_BYTES_MAX))
@@ -330,8 +340,21 @@ impl Peers {
         Ok((self.shared.dial)(endpoint))
     }
 
-    /// Makes a unary call to a peer on the control connection, with the timeout `limit`.
+    /// Makes a unary call on the control connection to a peer that supports the floor, with the timeout `limit`.
     pub(crate) async fn call<R: UnaryRequest>(
+        &self,
+        target: NodeId,
+        node: &Node,
+        limit: Duration,
+        request: &R,
+    ) -> Result<R::Response, Status> {
+        let deadline = Instant::now() + limit;
+        self.require_floor(target, node, limit).await?;
+        self.call_any_version(target, node, deadline.saturating_duration_since(Instant::now()), request).await
+    }
+
+    /// Like [`Self::call`], for the queries that identify a node.
+    pub(crate) async fn call_any_version<R: UnaryRequest>(
         &self,
         target: NodeId,
         node: &Node,
@@ -354,7 +377,8 @@ impl Peers {
     where
         F: Future<Output = Result<Response<T>, Status>>,
     {
-        let client = self.client(target, node, ConnectionKind::Control)?;
+        self.require_floor(target, node, limit).await?;
+        let client = self.client(target, node, ConnectionKind::Control).await?;
         self.receive(target, limit, call(client)).await
     }
 

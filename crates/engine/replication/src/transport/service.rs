@@ -117,6 +117,7 @@ impl Service {
         }
         self.peers.check_not_predecessor(header)?;
         let route = check_header(header, self.peers.cluster(), self.peers.me())?;
+        self.peers.check_floor(route.source)?;
         let timelines = self.peers.timelines();
         check_timeline(&route, &timelines, self.peers.disk())?;
         let Route { source, source_disk, target_disk, .. } = route;
@@ -363,7 +364,7 @@ impl RaftService for Service {
             }
             let number = if answer.is_ok() { self.repair.number() } else { repair };
             let answer = wire::encode_append_response(answer, number);
-            Ok(pb::HeartbeatResponse { append: Some(answer), clock_ns: Some(machine::unix_ns()) })
+            Ok(pb::HeartbeatResponse { append: Some(answer), clock_ns: machine::unix_ns() })
         })
         .await
     }
@@ -378,7 +379,7 @@ impl RaftService for Service {
                 false => Repair::refusal(&self.raft),
             };
             let answer = Some(wire::vote_response(&answer, self.repair.is_in_progress()));
-            Ok(pb::VoteResponse { answer, clock_ns: Some(machine::unix_ns()) })
+            Ok(pb::VoteResponse { answer, clock_ns: machine::unix_ns() })
         })
         .await
     }
@@ -481,6 +482,7 @@ impl RaftService for Service {
                 initialized,
                 disk: wire::disk(self.peers.disk()),
                 feature_level: self.config.level_known,
+                hold_level: self.config.hold_level.unwrap_or(0),
                 backup_failures: self.backup_jobs.failures.to_wire(),
             })
         })

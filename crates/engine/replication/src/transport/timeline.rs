@@ -1,7 +1,6 @@
 //! Keeps the nodes of different timelines apart. Two restores or recoveries under one name have the same cluster id.
 //!
-//! A node that is empty, under repair or catching up has applied only a prefix of its cluster's timelines. A node of an
-//! earlier release reports none.
+//! A node that is empty, under repair or catching up has applied only a prefix of its cluster's timelines.
 
 use tonic::Status;
 use tonic::metadata::MetadataValue;

@@ -428,17 +428,11 @@ mod tests {
         }
     }
 
-    /// The messages were captured in clusters of released builds, during leader changes and a catch-up by snapshot.
+    /// The messages were captured in a cluster of the previous release, during leader changes and a catch-up by snapshot.
     #[test]
-    fn released_messages_round_trip() {
-        let level_1 = include_str!("../../../../../tests/released/9098fec/raft-messages.txt");
-        assert_round_trips(ClusterId(0x6883_a5a2_9f91_8234_8806_ceb9_1212_9d01), level_1);
-        let level_3 = include_str!("../../../../../tests/released/86b1b5a/raft-messages.txt");
-        let level_4 = include_str!("../../../../../tests/released/f8ea26d5/raft-messages.txt");
-        // Both clusters had the same name, from which the id is derived.
-        for messages in [level_3, level_4] {
-            assert_round_trips(ClusterId(0x362a_87f4_27d6_92fc_bfe3_1d45_1575_0048), messages);
-        }
+    fn messages_of_the_previous_release_round_trip() {
+        let messages = include_str!("../../../../../tests/released/8ed3876b/raft-messages.txt");
+        assert_round_trips(ClusterId(0x362a_87f4_27d6_92fc_bfe3_1d45_1575_0048), messages);
     }
 
     fn assert_round_trips(cluster: ClusterId, messages: &str) {
@@ -450,7 +444,7 @@ mod tests {
         }
     }
 
-    /// Node 2's ballot for term 5 after a leadership transfer, in the encoding of feature levels 1 to 3.
+    /// Node 2's ballot for term 5 after a leadership transfer, as the previous release encodes it.
     const TRANSFER_BALLOT: &[u8] = &[0x0a, 4, 0x08, 5, 0x10, 2, 0x12, 4, 0x08, 4, 0x10, 9, 0x18, 1];
 
     fn leader_vote(term: u64) -> Vote {
