@@ -21,14 +21,11 @@ groups:
           summary: "{{ $labels.job }} has no leader and cannot accept commands"
           description: "Run `counterfoil ctl cluster status` on any node to see which nodes are missing."
       - alert: NoMajority
-        # If nodes are down, their roles and the number of voters have to come from earlier samples. Version 0.1.0 does
-        # not export either, so its members all count as voters.
+        # If nodes are down, their roles and the number of voters have to come from earlier samples.
         expr: |
           sum by (job) (up unless on (job, instance) last_over_time(counterfoil_is_voter[1d]) == 0) <= on (job) (
             max by (job) (counterfoil_voters > 0)
-              or max by (job) (counterfoil_copies_wanted > 0)
               or max by (job) (last_over_time(counterfoil_voters[1d]))
-              or max by (job) (last_over_time(counterfoil_copies_wanted[1d]))
           ) / 2
         for: 30s
         labels:
@@ -46,8 +43,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} is partitioned: it has no leader, but other nodes do"
       - alert: MemberSilent
-        # Uses only the leader's view, because a partitioned node sees all of its peers as silent. Version 0.1.0
-        # does not export the members' roles, so its members all count as voters.
+        # Uses only the leader's view, because a partitioned node sees all of its peers as silent.
         expr: |
           counterfoil_peer_silence_seconds > 15
             and on (job, instance) counterfoil_is_leader == 1

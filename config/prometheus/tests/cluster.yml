@@ -40,7 +40,7 @@ tests:
       - {series: 'up{job="counterfoil", instance="node1:7600"}', values: "1 1 1 1 1 1 1 1 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0"}
       - {series: 'up{job="counterfoil", instance="node2:7600"}', values: "1 1 0+0x27"}
       - {series: 'up{job="counterfoil", instance="node3:7600"}', values: "1 1 0+0x27"}
-      - {series: 'counterfoil_copies_wanted{job="counterfoil", instance="node1:7600"}', values: "3 3 3 3 3 3 3 3 stale"}
+      - {series: 'counterfoil_voters{job="counterfoil", instance="node1:7600"}', values: "3 3 3 3 3 3 3 3 stale"}
     alert_rule_test:
       - {eval_time: 15s, alertname: NoMajority, exp_alerts: []}
       - eval_time: 75s
@@ -61,7 +61,7 @@ tests:
     interval: 5m
     input_series:
       - {series: 'up{job="counterfoil", instance="node1:7600"}', values: "1 0+0x30"}
-      - {series: 'counterfoil_copies_wanted{job="counterfoil", instance="node1:7600"}', values: "3 stale"}
+      - {series: 'counterfoil_voters{job="counterfoil", instance="node1:7600"}', values: "3 stale"}
     alert_rule_test:
       - eval_time: 2h
         alertname: NoMajority
@@ -76,7 +76,7 @@ tests:
       - {series: 'up{job="counterfoil", instance="node1:7600"}', values: "1+0x9"}
       - {series: 'up{job="counterfoil", instance="node2:7600"}', values: "1+0x9"}
       - {series: 'up{job="counterfoil", instance="node3:7600"}', values: "1 1 1 0+0x6"}
-      - {series: 'counterfoil_copies_wanted{job="counterfoil", instance="node1:7600"}', values: "5 3+0x8"}
+      - {series: 'counterfoil_voters{job="counterfoil", instance="node1:7600"}', values: "5 3+0x8"}
     alert_rule_test:
       - {eval_time: 8m, alertname: NoMajority, exp_alerts: []}
   - name: "One of three nodes stops; two are a majority."
@@ -85,7 +85,7 @@ tests:
       - {series: 'up{job="counterfoil", instance="node1:7600"}', values: "1+0x9"}
       - {series: 'up{job="counterfoil", instance="node2:7600"}', values: "1+0x9"}
       - {series: 'up{job="counterfoil", instance="node3:7600"}', values: "1 0+0x8"}
-      - {series: 'counterfoil_copies_wanted{job="counterfoil", instance="node1:7600"}', values: "3+0x9"}
+      - {series: 'counterfoil_voters{job="counterfoil", instance="node1:7600"}', values: "3+0x9"}
     alert_rule_test:
       - {eval_time: 2m, alertname: NoMajority, exp_alerts: []}
   - name: "Both learners and one of three voters stop; two voters are a majority."

@@ -53,6 +53,14 @@ fn samples(seconds: u64) -> StatusSamples {
     (1..=3).map(sample).collect()
 }
 
+/// Gives each status the conditions that its node would report.
+fn report(samples: &mut StatusSamples) {
+    for StatusSample { status, .. } in samples.values_mut() {
+        let conditions = crate::client::conditions::evaluate(status, None, None);
+        status.health = Some(api::Health { conditions });
+    }
+}
+
 fn with_markets(picture: Picture, count: usize) -> Picture {
     let market = |number| Market {
         symbol: format!("M{number}/USD"),
@@ -114,6 +122,7 @@ fn findings_come_first_in_order_of_severity() {
         sample.status.absent =
             vec![api::AbsentNode { node_id: 4, raft_endpoint: "d:1".to_owned(), reason: "timed out".to_owned() }];
     }
+    report(&mut now);
     let lines = screen(&Picture::of(&now, &samples(10), None), 0, (80, 24));
     let expected = [
         "✖ node 1 knows of no leader: commands cannot be processed",
@@ -189,6 +198,7 @@ fn charts_show_the_history_if_there_is_room() {
 fn unconfigured_backups_and_unstable_leadership_are_reported() {
     let mut now = samples(12);
     now.get_mut(&2).expect("node 2 responded").status.figures.get_or_insert_default().leaderless_last_hour = 48;
+    report(&mut now);
     let picture = Picture::of(&now, &samples(10), Some(&api::GetBackupStatusResponse::default()));
     let lines = screen(&picture, 0, (80, 24));
     assert!(lines[2].starts_with("▲ node 2 was without a leader 48 times in the last hour"), "{lines:#?}");

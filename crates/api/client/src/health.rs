@@ -32,7 +32,11 @@ const DIVERGED: ConditionKind = ConditionKind {
     remedy: "Stop the node, keep its data directory, and replace it with `ctl cluster replace`",
 };
 const CALLS_FAIL: ConditionKind = ConditionKind { name: "CallsFail", ..ConditionKind::QUEUE_NEARLY_FULL };
-const VERSIONS_DIFFER: ConditionKind = ConditionKind { name: "VersionsDiffer", ..ConditionKind::UPGRADE_UNFINISHED };
+const VERSIONS_DIFFER: ConditionKind = ConditionKind {
+    name: "VersionsDiffer",
+    remedy: "Install one version on every node",
+    ..ConditionKind::UPGRADE_UNFINISHED
+};
 
 /// The kinds that describe a member's absence or lag. Only the first that a member has is shown.
 const ABSENCES: [ConditionKind; 4] = [
@@ -129,21 +133,16 @@ impl<'a> Observation<'a> {
     #[must_use]
     pub fn findings(&self) -> Vec<Finding> {
         let finding = |condition: HealthCondition| Finding { severity: severity(&condition), message: condition.cause };
-        self.conditions(&[]).into_iter().map(finding).collect()
+        self.conditions().into_iter().map(finding).collect()
     }
 
-    /// Returns the conditions that need attention, each once, most severe first. `backups` has the backup statuses of
-    /// nodes that may report no conditions.
-    pub(crate) fn conditions(&self, backups: &[(u64, api::GetBackupStatusResponse)]) -> Vec<HealthCondition> {
+    /// Returns the conditions that need attention, each once, most severe first.
+    pub(crate) fn conditions(&self) -> Vec<HealthCondition> {
         let mut all = self.unresponsive_members();
         let others = self.statuses.iter().filter(|status| status.node_id != self.reference.node_id);
         for status in std::iter::once(&self.reference).chain(others) {
-            let backups = backups.iter().find(|(id, _)| *id == status.node_id).map(|(_, backups)| backups);
-            let reported = match &status.health {
-                Some(health) => health.conditions.clone(),
-                None => conditions::evaluate(status, backups, None),
-            };
-            all.extend(reported.into_iter().filter(|condition| self.is_authoritative(status, condition)));
+            let reported = status.health.iter().flat_map(|health| &health.conditions);
+            all.extend(reported.filter(|condition| self.is_authoritative(status, condition)).cloned());
         }
         if self.backups_unconfigured {
             all.push(conditions::backups_not_configured());
@@ -243,10 +242,9 @@ fn without_repetitions(mut all: Vec<HealthCondition>) -> Vec<HealthCondition> {
     all.sort_by_key(rank);
     let mut kept: Vec<HealthCondition> = Vec::new();
     for condition in all {
-        let repeats = |earlier: &HealthCondition| match is_absence(earlier) && is_absence(&condition) {
-            // An absent member also explains an older leader's count of the copies in sync.
-            true => [earlier.node_id, CLUSTER].contains(&condition.node_id),
-            false => earlier.name == condition.name && earlier.node_id == condition.node_id,
+        let repeats = |earlier: &HealthCondition| {
+            let is_same_kind = earlier.name == condition.name || (is_absence(earlier) && is_absence(&condition));
+            is_same_kind && earlier.node_id == condition.node_id
         };
         if !kept.iter().any(repeats) {
             kept.push(condition);
@@ -298,8 +296,19 @@ mod tests {
         observation.findings().into_iter().map(|finding| finding.message).collect()
     }
 
+    /// Gives each status the conditions that its node would report.
+    fn report(nodes: &mut [Status]) {
+        for node in nodes {
+            node.health = Some(api::Health { conditions: conditions::evaluate(node, None, None) });
+        }
+    }
+
     fn load(status: &mut Status) -> &mut api::Load {
         status.load.get_or_insert_default()
+    }
+
+    fn fall_behind(member: &mut api::Member) {
+        (member.matched_index, member.in_sync) = (10, Some(false));
     }
 
     fn leaderless(status: &mut Status, last_hour: u64) {
@@ -311,6 +320,7 @@ mod tests {
     fn old_or_few_leaderless_periods_are_not_reported() {
         let mut nodes = cluster();
         leaderless(&mut nodes[0], 5);
+        report(&mut nodes);
         assert!(Observation::new(&nodes[0], &nodes).findings().is_empty());
     }
 
@@ -339,7 +349,8 @@ mod tests {
 
     #[test]
     fn a_healthy_cluster_has_no_findings() {
-        let nodes = cluster();
+        let mut nodes = cluster();
+        report(&mut nodes);
         assert!(Observation::new(&nodes[0], &nodes).findings().is_empty());
     }
 
@@ -347,6 +358,7 @@ mod tests {
     fn a_partitioned_follower_is_not_an_outage() {
         let mut nodes = cluster();
         nodes[2].leader_id = 0;
+        report(&mut nodes);
         let found = messages(&Observation::new(&nodes[0], &nodes));
         assert!(found.iter().all(|it| !it.contains("no leader")), "{found:?}");
     }
@@ -356,6 +368,7 @@ mod tests {
         let check = |change: fn(&mut [Status]), expected: &str| {
             let (previous, mut nodes) = (cluster(), cluster());
             change(&mut nodes);
+            report(&mut nodes);
             let mut observation = Observation::new(&nodes[0], &nodes);
             observation.previous = previous.iter().collect();
             let found = messages(&observation);
@@ -363,11 +376,10 @@ mod tests {
         };
         check(|nodes| nodes[0].leader_id = 0, "no leader");
         check(|nodes| nodes[0].members[1].silence_ms = Some(90_000), "node 2 has been silent for 90 s");
-        check(|nodes| nodes[0].members[2].matched_index = 10, "node 3 is 4990 log entries behind");
+        check(|nodes| fall_behind(&mut nodes[0].members[2]), "node 3 is 4990 log entries behind");
         check(|nodes| nodes[0].members[2].under_repair = true, "node 3 is under repair");
         check(|nodes| nodes[1].repair.get_or_insert_default().under_way = true, "node 2 is under repair");
         check(|nodes| nodes[0].absent.push(api::AbsentNode::default()), "is missing");
-        check(|nodes| nodes[0].figures.get_or_insert_default().copies_in_sync = 2, "only 2 of 3 copies");
         check(|nodes| nodes[2].ledger_id = "b".to_owned(), "node 3 has a different ledger id");
         check(|nodes| load(&mut nodes[1]).disk_free_bytes = Some(3 << 30), "node 2 has only 3.0 GiB");
         check(|nodes| nodes.iter_mut().for_each(|node| load(node).archive_lag_ms = 7_200_000), "archiving is 2");
@@ -379,11 +391,10 @@ mod tests {
         check(|nodes| nodes[0].clock.get_or_insert_default().set_state(api::ClockState::Holdover), "no majority");
         check(|nodes| nodes[0].clock.get_or_insert_default().ledger_ahead_ms = 90_000, "90 s in the future");
         check(|nodes| nodes[2].version = "0.2.0".to_owned(), "0.1.0 and 0.2.0");
-        check(|nodes| nodes[0].feature_level_known = 1, "cluster upgrade");
     }
 
     #[test]
-    fn a_node_is_believed_if_it_reports_conditions_and_examined_if_it_is_older() {
+    fn only_the_conditions_that_a_node_reports_about_itself_are_believed() {
         let mut nodes = cluster();
         nodes.iter_mut().for_each(|node| load(node).disk_free_bytes = Some(1));
         let unknown =
@@ -392,8 +403,7 @@ mod tests {
         let partitioned = ConditionKind::MEMBER_SILENT.of(1, "only node 2 thinks so".to_owned());
         nodes[0].health = Some(api::Health::default());
         nodes[1].health = Some(api::Health { conditions: vec![unknown, learner, partitioned] });
-        let expected = ["node 3 has only 1 bytes of free disk space", "new"];
-        assert_eq!(messages(&Observation::new(&nodes[0], &nodes)), expected);
+        assert_eq!(messages(&Observation::new(&nodes[0], &nodes)), ["new"]);
     }
 
     #[test]
@@ -402,6 +412,7 @@ mod tests {
         nodes[0].members[2].silence_ms = Some(90_000);
         nodes[0].members[2].in_sync = Some(false);
         nodes[0].absent.push(api::AbsentNode { node_id: 3, ..Default::default() });
+        report(&mut nodes);
         assert_eq!(messages(&Observation::new(&nodes[0], &nodes)), ["node 3 has been silent for 90 s"]);
     }
 

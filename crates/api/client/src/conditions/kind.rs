@@ -90,9 +90,9 @@ kinds! {
     /// The node's certificate or a CA expires within 30 days.
     CERTIFICATE_EXPIRES = "CertificateExpires", Warning, "certificates",
         "Run `counterfoil certs renew` or rotate the CA, and copy the files to the node";
-    /// The node supports a higher feature level than the cluster's.
+    /// A member keeps the cluster below the feature level that the node supports.
     UPGRADE_UNFINISHED = "UpgradeUnfinished", Warning, "versions",
-        "Install one version on every node, then run `ctl cluster upgrade`";
+        "Run this version on every member, without cluster.hold_level. The feature level then rises by itself";
     /// The node has no backup target.
     BACKUPS_NOT_CONFIGURED = "BackupsNotConfigured", Warning, "backups",
         "Check the [backup] section on every node, and `ctl backup status`";

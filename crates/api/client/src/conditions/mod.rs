@@ -1,7 +1,7 @@
 //! A node's health conditions, and the rules that derive them from its status.
 //!
 //! A node evaluates the rules on each request, so no condition outlasts its cause. The tools read the result from
-//! `GetStatus`, and evaluate the same rules only for a node before version 0.4.0.
+//! `GetStatus`.
 
 mod kind;
 
@@ -19,8 +19,6 @@ pub const SILENCE_MAX_MS: u64 = 2_000;
 pub const DISK_FREE_MIN: u64 = 5 << 30;
 /// The archive lag above which it is reported.
 pub const ARCHIVE_LAG_MAX: Duration = Duration::from_secs(15 * 60);
-/// The number of entries by which a member may lag behind a leader that does not report `Member.in_sync`.
-const OLDER_LEADER_LAG_MAX: u64 = 1_000;
 /// The number of leaderless periods in an hour above which they are reported.
 const LEADERLESS_PER_HOUR_MAX: u64 = 5;
 /// The fill ratio of the command queue above which it is reported.
@@ -47,7 +45,6 @@ pub fn evaluate(
     found.check_archive(status, archive);
     found.check_clocks(status);
     found.check_certificates(status);
-    found.check_feature_level(status);
     if let Some(backups) = backups {
         found.check_backups(status.node_id, backups);
     }
@@ -141,24 +138,16 @@ impl Conditions {
         if status.leader_id != status.node_id {
             return;
         }
-        let before = self.0.len();
         for member in status.members.iter().filter(|member| member.node_id != status.node_id) {
             let id = member.node_id;
-            let behind = entries_behind(status, member);
-            if member.in_sync.unwrap_or(behind.is_none_or(|behind| behind <= OLDER_LEADER_LAG_MAX)) {
+            if member.in_sync != Some(false) {
                 continue;
             }
-            let cause = match behind {
+            let cause = match entries_behind(status, member) {
                 Some(behind @ 1..) => format!("node {id} is {behind} log entries behind"),
                 _ => format!("node {id} does not respond to the leader in time"),
             };
             self.add(ConditionKind::COPIES_BEHIND, id, cause);
-        }
-        // An older leader only counts the members that are in sync.
-        let api::Figures { copies_in_sync, copies_wanted, .. } = status.figures.unwrap_or_default();
-        if self.0.len() == before && (1..copies_wanted).contains(&copies_in_sync) {
-            let cause = format!("only {copies_in_sync} of {copies_wanted} copies of the log are in sync");
-            self.add(ConditionKind::COPIES_BEHIND, CLUSTER, cause);
         }
     }
 
@@ -257,19 +246,6 @@ impl Conditions {
             self.add(ConditionKind::CERTIFICATE_EXPIRES, id, format!("the certificate or a CA of node {id} {when}"));
         }
     }
-
-    fn check_feature_level(&mut self, status: &Status) {
-        let Status { node_id, feature_level, feature_level_known, .. } = status;
-        // A node that is still joining has an earlier level than its cluster.
-        let is_member = status.members.iter().any(|member| member.node_id == *node_id);
-        if is_member && feature_level < feature_level_known {
-            let cause = format!(
-                "the cluster runs at feature level {feature_level} but node {node_id} supports {feature_level_known}: \
-                 run `counterfoil ctl cluster upgrade` once every node is upgraded"
-            );
-            self.add(ConditionKind::UPGRADE_UNFINISHED, CLUSTER, cause);
-        }
-    }
 }
 
 #[cfg(test)]
@@ -293,7 +269,7 @@ mod tests {
     #[test]
     fn the_leaders_verdict_on_a_member_outranks_the_count_of_entries() {
         for (in_sync, matched_index, is_reported) in
-            [(Some(true), 10, false), (Some(false), 4_999, true), (None, 10, true), (None, 4_999, false)]
+            [(Some(true), 10, false), (Some(false), 4_999, true), (None, 10, false)]
         {
             let member = api::Member { node_id: 2, in_sync, matched_index, ..api::Member::default() };
             let found = names(evaluate(&Status { members: vec![member], ..leader() }, None, None));
