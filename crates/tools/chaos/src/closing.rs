@@ -11,11 +11,8 @@ use super::nodes::{Nodes, RECOVERY_TIMEOUT};
 use super::recorder::Recorder;
 use super::target::Member;
 use crate::ChaosError;
-use counterfoil_checker::{
-    Checker, LEVEL_ACCOUNTING, NodeState, ReadKind, ReadLevel, Report, RunFacts, raised_from, read_trial_balance,
-};
+use counterfoil_checker::{Checker, NodeState, ReadKind, ReadLevel, Report, RunFacts, raised_from, read_trial_balance};
 use counterfoil_client::{Client, ClientOptions, api};
-use counterfoil_core::rules::LEVEL_FIRST;
 
 /// How long the cluster must produce no events to count as idle.
 const SETTLE: Duration = PENDING_LIFE.saturating_add(Duration::from_millis(500));
@@ -47,7 +44,7 @@ pub async fn close(
         .iter()
         .map(|member| connector.client(&[&member.endpoint], ClientOptions::default()))
         .collect::<Result<Vec<_>, _>>()?;
-    let final_reads = read_all(&clients, recorder, level).await;
+    let final_reads = read_all(&clients, recorder).await;
     let end = states.iter().map(|state| state.sequence.0).max().unwrap_or_default();
     let mut hashes = Vec::new();
     for client in &clients[1..] {
@@ -56,7 +53,7 @@ pub async fn close(
         let first = |record: api::Record| level = raised_from(&record).map_or(level, |from| from.min(level));
         hashes.push(journal(client, end, first).await?);
     }
-    let mut checker = Checker::new(recorder.take_history(), level.max(LEVEL_FIRST));
+    let mut checker = Checker::new(recorder.take_history(), level);
     let hash = journal(&clients[0], end, |record| checker.record(record)).await?;
     let differ = members[1..].iter().zip(&hashes).filter(|(_, other)| **other != hash);
     let journals_differ = differ.map(|(member, _)| member.id).collect();
@@ -80,18 +77,16 @@ async fn wait_until_idle(nodes: &Nodes) -> Result<Vec<NodeState>, ChaosError> {
     }
 }
 
-/// Reads every account on every node, with both stale and linearizable consistency, and from feature level 3 the trial
-/// balance. Returns whether all reads succeeded.
-async fn read_all(clients: &[Client], recorder: &Recorder, feature_level: u32) -> bool {
+/// Reads every account on every node, with both stale and linearizable consistency, and the trial balance.
+/// Returns whether all reads succeeded.
+async fn read_all(clients: &[Client], recorder: &Recorder) -> bool {
     use api::consistency::Level;
     let mut complete = true;
     for client in clients {
-        if feature_level >= LEVEL_ACCOUNTING {
-            let sent = recorder.now();
-            match read_trial_balance(client, PAGE_ROWS, None).await {
-                Ok(pages) => recorder.read(ReadLevel::Linearizable, sent, ReadKind::TrialBalance(pages)),
-                Err(_) => complete = false,
-            }
+        let sent = recorder.now();
+        match read_trial_balance(client, PAGE_ROWS, None).await {
+            Ok(pages) => recorder.read(ReadLevel::Linearizable, sent, ReadKind::TrialBalance(pages)),
+            Err(_) => complete = false,
         }
         for account_id in fixture::accounts() {
             for (level, wire) in

@@ -30,7 +30,7 @@ impl std::fmt::Debug for Connector {
 
 impl Connector {
     pub(crate) fn client<S: AsRef<str>>(&self, endpoints: &[S], options: ClientOptions) -> Result<Client, ClientError> {
-        let client = Client::over(self.dial.clone(), endpoints, options)?.with_api_level(None).with_fine_prices();
+        let client = Client::over(self.dial.clone(), endpoints, options)?.with_api_level(None);
         let client = self.cluster_id.into_iter().fold(client, Client::with_cluster_id);
         let client = self.ledger_id.into_iter().fold(client, Client::with_ledger_id);
         self.token.as_deref().into_iter().try_fold(client, Client::with_token)

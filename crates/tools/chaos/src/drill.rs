@@ -11,7 +11,6 @@ use super::recorder::Recorder;
 use super::scenario::{Fault, Victim};
 use super::target::{Act, Network, Target};
 use crate::ChaosError;
-use counterfoil_client::{Client, api};
 use counterfoil_rng::Rng;
 
 /// The maximum time that a killed or stopped node stays down.
@@ -45,7 +44,6 @@ pub enum Until {
 pub struct Drill<'a> {
     pub target: &'a mut Target,
     pub nodes: &'a Nodes,
-    pub client: &'a Client,
     pub recorder: &'a Recorder,
     pub live: &'a dyn Progress,
     pub random: Rng,
@@ -175,12 +173,7 @@ impl Drill<'_> {
                 }
                 return Ok(true);
             }
-            Fault::RaiseLevel => {
-                let raised = self.client.upgrade_cluster(api::UpgradeClusterRequest {}).await?;
-                // Check the resulting level, not whether it changed: the cluster is already at the newest level if the
-                // old binary supports that level.
-                return Ok(raised.feature_level == counterfoil_core::rules::LEVEL_NEWEST);
-            }
+            Fault::RaiseLevel => return self.nodes.raised().await.map(|()| true),
             _ => {}
         }
         for index in indexes {

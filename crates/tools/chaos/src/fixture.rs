@@ -70,7 +70,7 @@ pub fn accounts() -> Vec<u64> {
     [ISSUER, FEES].into_iter().chain(works).chain(holders()).collect()
 }
 
-/// Names the transfer accounts, unless they have names. This requires feature level 3.
+/// Names the transfer accounts, unless they have names.
 pub async fn name_accounts(client: &Client) -> Result<(), ChaosError> {
     let describe = |number| {
         let (account_id, name) = (bank_account(number), bank_account_name(number));

@@ -24,7 +24,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use counterfoil_checker::{CoverageRequirements, LEVEL_ACCOUNTING};
+use counterfoil_checker::CoverageRequirements;
 use counterfoil_client::{ClientOptions, api};
 use counterfoil_rng::Rng;
 
@@ -153,7 +153,7 @@ fn faults(options: &Options, target: &Target) -> Result<Vec<Fault>, ChaosError> 
         );
     }
     match faults.iter().find(|fault| !target.can(fault.act()) || !target.can(fault.heal_act())) {
-        Some(Fault::Upgrade) => {
+        Some(Fault::HeldUpgrade) => {
             refuse("upgrade requires --old-binary and cannot run against an existing cluster".to_owned())
         }
         Some(fault) => refuse(format!("this target does not support the fault {}", fault.name())),
@@ -181,21 +181,18 @@ async fn drill(
     nodes.require_one_ledger().await?;
     fixture::prepare(&client).await?;
     let level = nodes.leader().await?.1.feature_level;
-    if level >= LEVEL_ACCOUNTING {
-        fixture::name_accounts(&client).await?;
-    }
+    fixture::name_accounts(&client).await?;
 
     let recorder = Recorder::new();
     let mut watchers = tokio::task::JoinSet::new();
     watchers.spawn(nodes.clone().watch());
     watchers.spawn(report_throughput(Arc::clone(live), recorder.clone()));
     let Options { workload, writers, rate, attempt, .. } = *options;
-    let load = Load::start(&endpoints, &connector, &recorder, LoadOptions { workload, writers, rate, attempt, level })?;
+    let load = Load::start(&endpoints, &connector, &recorder, LoadOptions { workload, writers, rate, attempt })?;
     live.stage("calm");
     let mut drill = Drill {
         target,
         nodes: &nodes,
-        client: &client,
         recorder: &recorder,
         live: &**live,
         random: options.seed.map_or_else(|| Rng::new(counterfoil_client::random_id().0 as u64), Rng::xorshift),
@@ -219,7 +216,7 @@ async fn drill(
     for one in inflicted.iter().filter(|one| one.felt) {
         *counts.entry(one.fault.to_owned()).or_default() += 1;
     }
-    let demands = demands(faults, options.workload, level, elapsed);
+    let demands = demands(faults, options.workload, elapsed);
     let leader_changes = nodes.leader_changes();
     let seen = closing::seen(&closing, counts.clone(), leader_changes);
     let unmet_demands = demands.unmet(&closing.report, &seen);
@@ -254,12 +251,12 @@ struct Findings {
 }
 
 /// Returns the minimum activity that a run with these faults must show to be conclusive.
-fn demands(faults: &[Fault], workload: Workload, level: u32, elapsed: Duration) -> CoverageRequirements {
+fn demands(faults: &[Fault], workload: Workload, elapsed: Duration) -> CoverageRequirements {
     let changes = faults.iter().filter(|fault| fault.changes_leader()).count();
     CoverageRequirements {
         acknowledged: elapsed.as_secs() * RATE_MIN,
         reads: READS_MIN,
-        events: std::iter::once("transferred").chain(workload.events(level)).collect(),
+        events: std::iter::once("transferred").chain(workload.events()).collect(),
         faults: faults.iter().map(|fault| (fault.name().to_owned(), 1)).collect(),
         leader_changes: u64::from(changes > 0),
     }

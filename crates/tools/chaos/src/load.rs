@@ -16,9 +16,8 @@ use tokio::time::{Interval, MissedTickBehavior, interval, sleep};
 use super::fixture::{self, BANK_ACCOUNTS, MARKET, MONEY, SHARE, TRADERS_MAX};
 use super::recorder::Recorder;
 use crate::ChaosError;
-use counterfoil_checker::{LEVEL_ACCOUNTING, ReadKind, ReadLevel};
+use counterfoil_checker::{ReadKind, ReadLevel};
 use counterfoil_client::{Client, ClientOptions, Session, SessionOptions, api, id_to_bytes};
-use counterfoil_core::rules::LEVEL_FIRST;
 use counterfoil_core::types::CommandId;
 use counterfoil_rng::Rng;
 
@@ -49,7 +48,7 @@ const SPREAD: u64 = 20;
 /// The load in addition to the steady transfers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Workload {
-    /// Orders, pending transfers, linked chains and, from feature level 3, transactions.
+    /// Orders, pending transfers, linked chains and transactions.
     Trading,
     /// Stock movements, work orders and sales of the products.
     Inventory,
@@ -62,8 +61,8 @@ impl Workload {
         if self == Self::Inventory { 0 } else { TRADERS_MAX / 2 }
     }
 
-    fn accountants(self, level: u32) -> u64 {
-        if self == Self::Inventory || level < LEVEL_ACCOUNTING { 0 } else { ACCOUNTANTS }
+    fn accountants(self) -> u64 {
+        if self == Self::Inventory { 0 } else { ACCOUNTANTS }
     }
 
     fn makers(self) -> u64 {
@@ -74,11 +73,11 @@ impl Workload {
         }
     }
 
-    /// Returns the kinds of event that a run at this feature level must produce to be conclusive.
-    pub(crate) fn events(self, level: u32) -> impl Iterator<Item = &'static str> {
+    /// Returns the kinds of event that a run must produce to be conclusive.
+    pub(crate) fn events(self) -> impl Iterator<Item = &'static str> {
         let trading = (self != Self::Inventory).then_some(TRADING_EVENTS).into_iter().flatten();
         let inventory = (self != Self::Trading).then_some(INVENTORY_EVENTS).into_iter().flatten();
-        let accounting = (self.accountants(level) > 0).then_some(accountants::EVENTS).into_iter().flatten();
+        let accounting = (self.accountants() > 0).then_some(accountants::EVENTS).into_iter().flatten();
         trading.chain(inventory).chain(accounting)
     }
 }
@@ -107,8 +106,6 @@ pub struct LoadOptions {
     pub rate: u32,
     /// How long a client waits for one node before it tries another.
     pub attempt: Duration,
-    /// The cluster's feature level. Commands that require a higher level are not sent.
-    pub level: u32,
 }
 
 /// The running clients.
@@ -124,7 +121,6 @@ struct Trader {
     client: Client,
     recorder: Recorder,
     random: Rng,
-    level: u32,
     stop: Arc<AtomicBool>,
 }
 
@@ -144,7 +140,6 @@ impl Load {
                 client: connector.client(endpoints, timeouts)?,
                 recorder: recorder.clone(),
                 random: Rng::new(counterfoil_client::random_id().0 as u64),
-                level: options.level,
                 stop: Arc::clone(&stop),
             })
         };
@@ -161,7 +156,7 @@ impl Load {
         for number in 0..options.workload.makers() {
             tasks.spawn(trader()?.make(number));
         }
-        for _ in 0..options.workload.accountants(options.level) {
+        for _ in 0..options.workload.accountants() {
             tasks.spawn(trader()?.keep_books());
         }
         tasks.spawn(trader()?.pipeline());
@@ -298,7 +293,7 @@ impl Trader {
             0 => api::TimeInForce::ImmediateOrCancel,
             _ => api::TimeInForce::GoodTillCancel,
         };
-        let has_terms = self.level > LEVEL_FIRST && time_in_force == api::TimeInForce::GoodTillCancel;
+        let has_terms = time_in_force == api::TimeInForce::GoodTillCancel;
         let terms = if has_terms { self.terms() } else { api::NewOrder::default() };
         let body = Body::NewOrder(api::NewOrder {
             account_id,
@@ -329,7 +324,7 @@ impl Trader {
     /// Returns a command that reverses the transfer in `earlier`, if there is one, and stores `next` in `earlier` for
     /// the next call.
     fn reversal(&mut self, earlier: &mut Option<api::Command>, next: &api::Command) -> Option<api::Command> {
-        let original = earlier.replace(next.clone()).filter(|_| self.level > LEVEL_FIRST)?;
+        let original = earlier.replace(next.clone())?;
         let Some(Body::Transfer(mut back)) = original.body else { return None };
         std::mem::swap(&mut back.debit_account_id, &mut back.credit_account_id);
         Some(
@@ -381,7 +376,10 @@ impl Trader {
             false => pending.swap_remove(self.random.below(pending.len() as u64) as usize),
         };
         match self.random.below(2) {
-            0 => Body::PostPending(api::PostPending { transfer_id, amount: self.random.below(3), full_amount: false }),
+            0 => {
+                let amount = self.random.below(3);
+                Body::PostPending(api::PostPending { transfer_id, amount, full_amount: amount == 0 })
+            }
             _ => Body::VoidPending(api::VoidPending { transfer_id }),
         }
     }

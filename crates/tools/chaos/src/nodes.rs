@@ -136,6 +136,16 @@ impl Nodes {
         }
     }
 
+    /// Waits until every node runs at the highest feature level that it supports.
+    pub async fn raised(&self) -> Result<(), ChaosError> {
+        let deadline = Instant::now() + RECOVERY_TIMEOUT;
+        let is_raised = |status: &Status| status.feature_level == status.feature_level_known;
+        while !self.statuses().await.iter().all(|status| status.as_ref().is_some_and(is_raised)) {
+            wait_until(deadline, "the feature level has not risen").await?;
+        }
+        Ok(())
+    }
+
     /// Waits until all nodes respond with the same state, and returns their states. On a timeout, returns the differing
     /// states if every node responded, and an error otherwise.
     pub async fn equal(&self) -> Result<Vec<NodeState>, ChaosError> {

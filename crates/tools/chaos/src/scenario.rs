@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use serde::Serialize;
 
-use super::target::{Act, Network, Target};
+use super::target::{Act, Build, Network, Target};
 
 /// The latency that the `Delay` fault adds.
 const DELAY: Duration = Duration::from_millis(40);
@@ -41,8 +41,8 @@ pub enum Scenario {
     Slow,
     /// Repeatedly close the connections between nodes.
     Break,
-    /// Do a rolling upgrade from --old-binary to this build, a rollback and a second upgrade; then raise the feature
-    /// level and kill all nodes.
+    /// Do a rolling upgrade from --old-binary to this build with the feature level held, a rollback, and an upgrade
+    /// without the hold; then wait for the level to rise and kill all nodes.
     Upgrade,
     /// Inject every fault that the target supports, except the upgrade, in random order.
     All,
@@ -65,6 +65,7 @@ pub enum Fault {
     Delay,
     Slow,
     Break,
+    HeldUpgrade,
     Upgrade,
     Downgrade,
     RaiseLevel,
@@ -116,6 +117,7 @@ impl Fault {
             Self::Delay => "delay",
             Self::Slow => "slow",
             Self::Break => "break",
+            Self::HeldUpgrade => "held-upgrade",
             Self::Upgrade => "upgrade",
             Self::Downgrade => "downgrade",
             Self::RaiseLevel => "raise-level",
@@ -131,7 +133,7 @@ impl Fault {
             Self::KillFollower => Victim::Follower,
             Self::KillAny | Self::Partition | Self::Flap => Victim::Any,
             Self::KillAll | Self::Delay | Self::Break | Self::RaiseLevel => Victim::All,
-            Self::RollingRestart | Self::Upgrade | Self::Downgrade => Victim::EachInTurn,
+            Self::RollingRestart | Self::HeldUpgrade | Self::Upgrade | Self::Downgrade => Victim::EachInTurn,
         }
     }
 
@@ -139,7 +141,8 @@ impl Fault {
     pub fn act(self) -> Act {
         match self {
             Self::KillLeader | Self::KillFollower | Self::KillAny | Self::KillAll => Act::Kill,
-            Self::TerminateLeader | Self::RollingRestart | Self::Upgrade | Self::Downgrade => Act::Terminate,
+            Self::TerminateLeader | Self::RollingRestart => Act::Terminate,
+            Self::HeldUpgrade | Self::Upgrade | Self::Downgrade => Act::Terminate,
             Self::Pause => Act::Pause,
             Self::Partition | Self::Flap => Act::Network(Network::Isolated),
             Self::Mute => Act::Network(Network::Mute),
@@ -147,7 +150,7 @@ impl Fault {
             Self::Delay => Act::Network(Network::Delayed(DELAY)),
             Self::Slow => Act::Network(Network::Slow(SLOW_BYTES_PER_SECOND)),
             Self::Break => Act::Network(Network::Broken),
-            // Raising the feature level needs no action on a node. `Start` has no effect on a running node.
+            // The leader raises the feature level by itself. `Start` has no effect on a running node.
             Self::RaiseLevel => Act::Start,
         }
     }
@@ -155,8 +158,9 @@ impl Fault {
     /// Returns the action that heals the fault.
     pub fn heal_act(self) -> Act {
         match self.act() {
-            _ if self == Self::Upgrade => Act::StartAsNew,
-            _ if self == Self::Downgrade => Act::StartAsOld,
+            _ if self == Self::HeldUpgrade => Act::StartAs(Build::Held),
+            _ if self == Self::Upgrade => Act::StartAs(Build::New),
+            _ if self == Self::Downgrade => Act::StartAs(Build::Old),
             Act::Kill | Act::Terminate | Act::Start => Act::Start,
             Act::Pause => Act::Resume,
             _ => Act::Heal,
@@ -188,7 +192,7 @@ impl Scenario {
             Self::Slow => vec![Fault::Slow],
             Self::Break => vec![Fault::Break],
             Self::Upgrade => {
-                vec![Fault::Upgrade, Fault::Downgrade, Fault::Upgrade, Fault::RaiseLevel, Fault::KillAll]
+                vec![Fault::HeldUpgrade, Fault::Downgrade, Fault::Upgrade, Fault::RaiseLevel, Fault::KillAll]
             }
             Self::All => {
                 let can = |fault: &Fault| target.can(fault.act()) && target.can(fault.heal_act());

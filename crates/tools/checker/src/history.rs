@@ -209,8 +209,7 @@ fn omits_archived_order(received: &api::CommandResult, whole: &api::CommandResul
 }
 
 /// Returns whether a received result matches the complete result. Balances and details may be missing: they are
-/// redacted for a principal that was suspended before the response was sent, and a retry has no details below feature
-/// level 4.
+/// redacted for a principal that was suspended before the response was sent.
 pub(crate) fn matches_result(received: &api::CommandResult, whole: &api::CommandResult) -> bool {
     let balances_match = received.balances.iter().all(|left| whole.balances.contains(left));
     let figures = received.figures.clone().filter(|figures| !figures.hidden).or_else(|| whole.figures.clone());

@@ -33,7 +33,7 @@ mod trial_balance;
 
 pub use demands::{CoverageRequirements, RunFacts};
 pub use history::{ArchiveState, History, Moment, OperationId, Read, ReadKind, ReadLevel};
-pub use replay::{LEVEL_ACCOUNTING, Replay};
+pub use replay::Replay;
 pub use report::{NodeState, Report, Verdict, Violation};
 pub use trial_balance::read_trial_balance;
 
@@ -42,7 +42,7 @@ use order::JournalPosition;
 use reads::PendingReads;
 
 use counterfoil_core::types::{LogIndex, Sequence};
-use counterfoil_proto::v1 as api;
+use counterfoil_proto::{convert, v1 as api};
 
 /// Returns the previous feature level if this record raised the level. For the first such record in a journal, that is
 /// the level at which the journal started.
@@ -52,6 +52,13 @@ pub fn raised_from(record: &api::Record) -> Option<u32> {
         Some(api::event::Body::FeatureLevelRaised(raised)) => Some(raised.previous_feature_level),
         _ => None,
     })
+}
+
+/// Returns whether the server accepts the form of a command, so that a generated workload can omit the others.
+#[must_use]
+pub fn is_well_formed(command: &api::Command) -> bool {
+    let mut command = command.clone();
+    counterfoil_server::complete_command(&mut command).is_ok() && convert::command::command(&command).is_ok()
 }
 
 /// Checks one history against one journal.

@@ -1,7 +1,7 @@
 //! Checks that each read shows the ledger as of the read's sequence.
 
 use crate::history::{History, Read, ReadKind};
-use crate::replay::{LEVEL_ACCOUNTING, Replay};
+use crate::replay::Replay;
 use crate::report::{Report, Violation};
 use crate::trial_balance;
 use counterfoil_core::Ledger;
@@ -55,31 +55,14 @@ fn difference(saw: &ReadKind, ledger: &Ledger) -> Option<String> {
     }
 }
 
-const LEVEL_NORMAL_BALANCES: u32 = 5;
-
 fn account_difference(saw: &api::GetAccountResponse, ledger: &Ledger) -> Option<String> {
     let returned = saw.account.as_ref()?;
     let id = AccountId(returned.account_id);
-    let mut expected = ledger.account(id).map(|account| state::account(ledger, account));
-    // During an upgrade, a node of an earlier release responds without the normal side.
-    if let Some(expected) = &mut expected
-        && returned.normal_side == 0
-        && ledger.feature_level() < LEVEL_ACCOUNTING
-    {
-        expected.normal_side = 0;
-    }
+    let expected = ledger.account(id).map(|account| state::account(ledger, account));
     if expected.as_ref() != Some(returned) {
         return Some(format!("account {id} with the wrong attributes"));
     }
-    let mut balances: Vec<_> = ledger.balances(id).map(|balance| state::balance(ledger, balance)).collect();
-    // Such a node also reports no versions.
-    if ledger.feature_level() <= LEVEL_ACCOUNTING && saw.balances.iter().all(|balance| balance.version == 0) {
-        balances.iter_mut().for_each(|balance| balance.version = 0);
-    }
-    // A node before feature level 5 does not report the normal side.
-    if ledger.feature_level() < LEVEL_NORMAL_BALANCES && saw.balances.iter().all(|balance| balance.normal.is_none()) {
-        balances.iter_mut().for_each(|balance| balance.normal = None);
-    }
+    let balances: Vec<_> = ledger.balances(id).map(|balance| state::balance(ledger, balance)).collect();
     if balances != saw.balances {
         return Some(format!("balances of account {id} {:?} instead of {balances:?}", saw.balances));
     }

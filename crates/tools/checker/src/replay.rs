@@ -13,13 +13,10 @@ use counterfoil_core::command::{Body, CallerRun, Command, LeaseLapse, LotResolut
 use counterfoil_core::event::{Effects, Record, RecordView};
 use counterfoil_core::history::Original;
 use counterfoil_core::reply::Summary;
-use counterfoil_core::rules::SEPARATE_ISSUERS_SINCE;
 use counterfoil_core::types::{AccountId, LeaseId, LogIndex, OrderId, PrincipalId, Sequence, Stamp, Term, Timestamp};
 use counterfoil_core::{History as _, Ledger, MemoryHistory, Rejection};
 use counterfoil_proto::convert;
-
-/// The feature level that introduced named accounts, text keys and transactions.
-pub const LEVEL_ACCOUNTING: u32 = 3;
+use counterfoil_server::complete_command;
 
 /// The ledger that results from replaying the journal.
 #[derive(Debug, Default)]
@@ -199,26 +196,11 @@ impl Replay {
         let Some(received) = operation.received() else { return };
         let mut summary = Summary::of(record);
         let omits_recorded_figures = !summary.figures.is_empty() && received.figures.is_none();
-        if let Some(figures) = self.effects.unrecorded_figures(record.sequence) {
-            summary.figures = figures.into();
-        }
         if summary.rejection == Some(Rejection::OrderNotOpen) {
             // The rejection's record does not identify the order, so take the order id from the received result.
             summary.order = received.order.and_then(|order| self.books.ending(OrderId(order.order_id)));
         }
-        // Nodes of the first release do not report why an order ended, and such a node may be the leader during an
-        // upgrade.
-        if received.order.is_some_and(|order| order.end_reason == 0)
-            && let Some(order) = &mut summary.order
-        {
-            order.reason = None;
-        }
-        let mut is = convert::result::result(&operation.command().id, &summary, false);
-        // Below this level the leader may be a node of an earlier release, whose results have no `account_id` and no
-        // `key`.
-        if self.ledger.feature_level() < LEVEL_ACCOUNTING && received.account_id == 0 && received.key.is_empty() {
-            (is.account_id, is.key) = Default::default();
-        }
+        let is = convert::result::result(&operation.command().id, &summary, false);
         if omits_recorded_figures || !matches_result(&received, &is) {
             let id = operation.id();
             report.add(Violation::WrongResult { id, received: format!("{received:?}"), is: format!("{is:?}") });
@@ -268,7 +250,7 @@ fn raised_level(event: &api::Event) -> Option<u32> {
     }
 }
 
-/// Returns the record's command: the one in the history, or else one reconstructed from the record.
+/// Returns the record's command: the one in the history with the fields that the server adds, or else one reconstructed from the record.
 fn command(
     record: &api::Record,
     history: &History,
@@ -276,16 +258,18 @@ fn command(
     ledger: &Ledger,
 ) -> Result<Option<Command>, String> {
     let wire = match history.find(&record.command_id) {
-        Some(operation) => Some(history.operations()[operation.0].command()),
+        Some(operation) => {
+            let mut sent = history.operations()[operation.0].command();
+            complete_command(&mut sent)
+                .map_err(|invalid| format!("{sent:?} was applied, but is invalid: {invalid:?}"))?;
+            Some(sent)
+        }
         None => foreign::command_of(record, metadata, ledger),
     };
     let Some(mut wire) = wire else { return Ok(None) };
     let lease = foreign::take_anonymous_lease(&mut wire);
     let checked = convert::command::command(&wire);
     let mut command = checked.map_err(|invalid| format!("{wire:?} was applied, but is invalid: {invalid:?}"))?;
-    if ledger.feature_level() < SEPARATE_ISSUERS_SINCE {
-        command.body.imply_issuer();
-    }
     if let Some(lease) = lease {
         command.join_lease(lease);
     }

@@ -13,7 +13,7 @@ use counterfoil_client::{api, id_to_bytes};
 use counterfoil_core::command::Proposal;
 use counterfoil_core::event::{Effects, Outcome};
 use counterfoil_core::reply::Summary;
-use counterfoil_core::rules::LEVEL_FIRST;
+use counterfoil_core::rules::LEVEL_FLOOR;
 use counterfoil_core::types::{AccountId, CommandId, LogIndex, Sequence, Stamp, Term, Timestamp};
 use counterfoil_core::{Ledger, MemoryHistory};
 use counterfoil_proto::convert;
@@ -67,10 +67,12 @@ fn order(account_id: u64, side: api::Side, quantity: u64, price: u64) -> Body {
 impl World {
     /// Creates two assets, an issuer, two funded traders and a market.
     fn new() -> Self {
-        let mut world = Self::default();
-        for (asset_id, code) in [(USD, "USD"), (BOLT, "BOLT")] {
-            let kind = api::AssetKind::Currency.into();
-            world.send(Body::CreateAsset(api::CreateAsset { asset_id, code: code.to_owned(), scale: 0, kind }));
+        let mut world = Self { level: Some(LEVEL_FLOOR), ..Self::default() };
+        for (asset_id, code, scale, kind) in
+            [(USD, "USD", 2, api::AssetKind::Currency), (BOLT, "BOLT", 0, api::AssetKind::Security)]
+        {
+            let (code, kind) = (code.to_owned(), kind.into());
+            world.send(Body::CreateAsset(api::CreateAsset { asset_id, code, scale, kind }));
         }
         for account_id in [ISSUER, ANN, BOB] {
             let account = api::CreateAccount { account_id, issuer: account_id == ISSUER, ..Default::default() };
@@ -109,7 +111,10 @@ impl World {
         self.index += 1;
         let time = Timestamp(self.index + self.delay);
         let stamp = Stamp { term: Term(1), index: LogIndex(self.index), time };
-        let checked = commands.iter().map(|command| convert::command::command(command).expect("valid command"));
+        let checked = commands.iter().cloned().map(|mut command| {
+            counterfoil_server::complete_command(&mut command).expect("a complete command");
+            convert::command::command(&command).expect("a valid command")
+        });
         let proposal = Proposal { level: self.level.take(), ..Proposal::new(time, checked.collect()) };
         let mut effects = Effects::default();
         self.ledger.apply(stamp, &proposal, &mut self.used, &mut effects);
@@ -170,7 +175,7 @@ impl World {
 
     fn check(self) -> Report {
         let nodes = self.states();
-        let mut checker = Checker::new(self.history, LEVEL_FIRST);
+        let mut checker = Checker::new(self.history, LEVEL_FLOOR);
         self.journal.into_iter().for_each(|record| checker.record(record));
         checker.finish(&nodes)
     }
@@ -236,7 +241,7 @@ fn foreign_commands_are_reconstructed_from_records() {
     for amount in [3, 0] {
         let (_, result) = world.send(pending.clone());
         let transfer_id = result.id;
-        world.send(Body::PostPending(api::PostPending { transfer_id, amount, full_amount: false }));
+        world.send(Body::PostPending(api::PostPending { transfer_id, amount, full_amount: amount == 0 }));
     }
     let (_, result) = world.send(pending);
     world.send(Body::VoidPending(api::VoidPending { transfer_id: result.id }));
@@ -455,7 +460,7 @@ fn detects_diverged_nodes() {
         let world = World::new();
         let mut nodes = world.states();
         change(&mut nodes[2]);
-        let mut checker = Checker::new(world.history, LEVEL_FIRST);
+        let mut checker = Checker::new(world.history, LEVEL_FLOOR);
         world.journal.into_iter().for_each(|record| checker.record(record));
         checker.finish(&nodes).kept.remove(0)
     };

@@ -110,7 +110,6 @@ impl Layout {
             config.tls.node_ca_file = certs.ca_files(Kind::Node).certificate;
             config.tls.client_ca_file = certs.ca_files(Kind::Client).certificate;
             config.tls.admit_tokens = true;
-            config.server.strict_authorization = true;
             config.cluster.administrator = ADMINISTRATOR.to_owned();
         }
         config
@@ -189,7 +188,7 @@ impl Layout {
             })?),
         };
         let client = Client::over(dial, endpoints, options)?.with_api_level(None);
-        Ok(client.with_fine_prices().with_cluster_id(self.cluster_id()?))
+        Ok(client.with_cluster_id(self.cluster_id()?))
     }
 
     /// Issues any certificates that are missing.

@@ -130,8 +130,9 @@ impl FixturePlant {
         Body::CompleteWorkOrder(api::CompleteWorkOrder { work_order_id, good, ..api::CompleteWorkOrder::default() })
     }
 
-    /// Builds a command that holds, resumes, cancels or closes a work order.
+    /// Builds a command that holds, resumes, cancels or closes a work order. Unused materials return to stock.
     pub fn set(work_order_id: u64, change: api::WorkOrderChange) -> Body {
-        Body::SetWorkOrder(api::SetWorkOrder { work_order_id, change: change.into(), unused_materials: 0 })
+        let unused_materials = api::UnusedMaterials::Return.into();
+        Body::SetWorkOrder(api::SetWorkOrder { work_order_id, change: change.into(), unused_materials })
     }
 }

@@ -2,6 +2,7 @@
 
 use std::time::{Duration, Instant};
 
+use counterfoil_client::conditions::ConditionKind;
 use counterfoil_client::{Client, ClientError, ClientOptions, api, id_to_bytes, random_id};
 
 use crate::{ClusterError, Layout};
@@ -39,16 +40,27 @@ pub async fn wait_until_ready(layout: &Layout) -> Result<(Client, u64), ClusterE
     if layout.secure {
         grant_all_roles(&client).await?;
     }
-    // A new cluster has a leader shortly before it has chosen its feature level.
     for endpoint in endpoints {
-        let node = layout.client(&[endpoint], options)?;
-        let status = node.get_status(api::GetStatusRequest {}).await?;
-        if status.feature_level < status.feature_level_known {
-            node.settled_feature_level().await?;
-        }
+        wait_for_raise(&layout.client(&[endpoint], options)?, started).await?;
     }
     let leader = client.get_status(api::GetStatusRequest {}).await?.leader_id;
     Ok((client, leader))
+}
+
+/// Waits until a node has applied the raise of the feature level that follows an election, or names what blocks it.
+async fn wait_for_raise(node: &Client, started: Instant) -> Result<(), ClusterError> {
+    // A linearizable read waits until the node has applied everything that is committed.
+    node.list_assets(api::ListAssetsRequest::default()).await?;
+    while started.elapsed() < READY_TIMEOUT {
+        let status = node.get_status(api::GetStatusRequest {}).await?;
+        let mut conditions = status.health.iter().flat_map(|health| &health.conditions);
+        let is_blocked = conditions.any(|condition| ConditionKind::UPGRADE_UNFINISHED.matches(condition));
+        if status.feature_level == status.feature_level_known || is_blocked {
+            return Ok(());
+        }
+        tokio::time::sleep(READY_POLL).await;
+    }
+    Err(ClusterError::Node(format!("the feature level was not raised within {READY_TIMEOUT:?}")))
 }
 
 /// Grants the administrator the roles for everyday work. By itself, its role only permits managing access.

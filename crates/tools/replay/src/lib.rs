@@ -149,7 +149,7 @@ pub async fn run(client: &Client, day: &Day, options: &Options, progress: &dyn F
         seconds,
         counts: checker.counts,
         audit,
-        profits: if options.check { profit::of_traders(client, &stage).await? } else { None },
+        profits: if options.check { Some(profit::of_traders(client, &stage).await?) } else { None },
     })
 }
 

@@ -6,9 +6,6 @@ use serde::Serialize;
 
 use crate::stage::{MONEY, SHARES, Stage};
 
-/// The gRPC status code with which a node that is too old rejects a position query.
-const UNIMPLEMENTED: i32 = 12;
-
 /// One trader's result, in quote units. The field names are the keys of the JSON output.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub struct Profit {
@@ -28,17 +25,14 @@ impl Profit {
     }
 }
 
-/// Returns the result of each trader, or `None` if the node does not support positions. The market must be idle.
-pub(crate) async fn of_traders(client: &Client, stage: &Stage) -> Result<Option<Vec<Profit>>, ClientError> {
+/// Returns the result of each trader. The market must be idle.
+pub(crate) async fn of_traders(client: &Client, stage: &Stage) -> Result<Vec<Profit>, ClientError> {
     let market_id = stage.market_id();
     let mark = client.get_book(api::GetBookRequest { market_id, depth: 1, consistency: None }).await?.last_price;
     let mut profits = Vec::new();
     for account_id in stage.trader_account_ids() {
         let request = api::ListPositionsRequest { account_id, market_id, ..Default::default() };
-        let positions = match client.list_positions(request).await {
-            Err(ClientError::Refused(refusal)) if i32::from(refusal.code) == UNIMPLEMENTED => return Ok(None),
-            response => response?.positions,
-        };
+        let positions = client.list_positions(request).await?.positions;
         let balances = client.list_balances(api::ListBalancesRequest { account_id, ..Default::default() }).await?;
         let change = |side, initial: u64| {
             let balance = balances.balances.iter().find(|it| it.asset_id == stage.held_asset_id(side));
@@ -48,5 +42,5 @@ pub(crate) async fn of_traders(client: &Client, stage: &Stage) -> Result<Option<
         let net = positions.first().map_or(0, |it| it.realised.saturating_add(it.unrealised).saturating_sub(it.fees));
         profits.push(Profit { account_id, net, balance_change: change(Side::Buy, MONEY).saturating_add(shares_value) });
     }
-    Ok(Some(profits))
+    Ok(profits)
 }

@@ -111,7 +111,8 @@ impl<'a> RandomOrders<'a> {
         let (static_band, dynamic_band) = (band(8), band(1));
         let auction_seconds = if static_band + dynamic_band > 0 { self.random.below(2) as u32 } else { 0 };
         let bands = Some(api::PriceBands { static_band, dynamic_band, auction_seconds });
-        Body::SetPriceBands(api::SetPriceBands { market_id: self.stage.market_id(), bands, clear: None })
+        let clear = Some(api::ClearedSettings { all: true, ..Default::default() });
+        Body::SetPriceBands(api::SetPriceBands { market_id: self.stage.market_id(), bands, clear })
     }
 
     /// Changes the quantity of the newest order.

@@ -117,7 +117,7 @@ impl Compose {
         let arguments: Vec<&str> = match act {
             Act::Kill => vec!["kill", "--signal", "SIGKILL", id],
             Act::Terminate => vec!["stop", "--time", STOP_SECONDS, id],
-            Act::Start | Act::StartAsNew | Act::StartAsOld => vec!["start", id],
+            Act::Start | Act::StartAs(_) => vec!["start", id],
             Act::Pause => vec!["pause", id],
             Act::Resume => vec!["unpause", id],
             Act::Network(_) => vec!["network", "disconnect", network, id],

@@ -51,7 +51,7 @@ impl DevCluster {
             Act::Pause => Signal::SIGSTOP,
             Act::Resume => Signal::SIGCONT,
             // `dev` restarts the node after a short delay.
-            Act::Start | Act::StartAsNew | Act::StartAsOld => return Ok(()),
+            Act::Start | Act::StartAs(_) => return Ok(()),
             Act::Network(_) | Act::Heal => {
                 return Err(ChaosError::Check("network faults are not supported for the nodes of `dev`".to_owned()));
             }

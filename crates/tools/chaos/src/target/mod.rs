@@ -32,10 +32,8 @@ pub enum Act {
     Terminate,
     /// Starts the process unless it is running.
     Start,
-    /// Starts the process with this build.
-    StartAsNew,
-    /// Starts the process with the older build.
-    StartAsOld,
+    /// Starts the process with a build, which it keeps for later starts.
+    StartAs(Build),
     /// Pauses the process.
     Pause,
     /// Resumes the paused process.
@@ -44,6 +42,17 @@ pub enum Act {
     Network(Network),
     /// Removes the network faults.
     Heal,
+}
+
+/// What a node runs during an upgrade.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Build {
+    /// The previous release.
+    Old,
+    /// This build, with the feature level held at that of the previous release.
+    Held,
+    /// This build.
+    New,
 }
 
 /// A network fault between one node and all other nodes.
@@ -106,10 +115,10 @@ impl Target {
     pub fn can(&self, act: Act) -> bool {
         match self {
             Self::Own(target) => target.can(act),
-            Self::Dev(_) => !matches!(act, Act::Network(_) | Act::Heal | Act::StartAsNew | Act::StartAsOld),
+            Self::Dev(_) => !matches!(act, Act::Network(_) | Act::Heal | Act::StartAs(_)),
             Self::Compose(_) => match act {
                 Act::Network(network) => network == Network::Isolated,
-                _ => !matches!(act, Act::StartAsNew | Act::StartAsOld),
+                _ => !matches!(act, Act::StartAs(_)),
             },
             Self::Commands(target) => target.can(act),
         }

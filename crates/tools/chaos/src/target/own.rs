@@ -9,10 +9,11 @@ use tokio::net::TcpListener;
 use tokio::process::Child;
 use tokio::task::JoinSet;
 
-use super::{Act, Member, Network};
+use super::{Act, Build, Member, Network};
 use crate::ChaosError;
 use crate::proxy::{self, Links};
-use counterfoil_devcluster::process::{signal_child, start_node, start_node_of};
+use counterfoil_core::rules::LEVEL_FLOOR;
+use counterfoil_devcluster::process::{signal_child, start_node, start_node_of, start_node_with};
 use counterfoil_net as net;
 use counterfoil_node::config::{Config, MemberConfig};
 
@@ -40,8 +41,7 @@ pub struct OwnOptions {
 
 #[derive(Debug)]
 struct Node {
-    /// Whether the node runs the old executable.
-    is_old: bool,
+    build: Build,
     config: PathBuf,
     log: PathBuf,
     child: Option<Child>,
@@ -124,7 +124,8 @@ impl OwnCluster {
             std::fs::write(&path, config.changes_to_toml())
                 .map_err(|source| ChaosError::File { path: path.clone(), source })?;
             let log = dir.join(format!("node-{id}.log"));
-            cluster.nodes.push(Node { is_old: options.old_binary.is_some(), config: path, log, child: None });
+            let build = if options.old_binary.is_some() { Build::Old } else { Build::New };
+            cluster.nodes.push(Node { build, config: path, log, child: None });
             cluster.start_node(index)?;
         }
         Ok(cluster)
@@ -137,7 +138,7 @@ impl OwnCluster {
     pub fn can(&self, act: Act) -> bool {
         match act {
             Act::Network(_) | Act::Heal => self.is_proxied,
-            Act::StartAsNew | Act::StartAsOld => self.old_binary.is_some(),
+            Act::StartAs(_) => self.old_binary.is_some(),
             _ => true,
         }
     }
@@ -147,9 +148,12 @@ impl OwnCluster {
         if node.child.is_some() {
             return Ok(());
         }
-        let child = match self.old_binary.as_deref().filter(|_| node.is_old) {
-            Some(program) => start_node_of(program, &node.config, &node.log)?,
-            None => start_node(&node.config, &node.log)?,
+        let child = match (node.build, &self.old_binary) {
+            (Build::Old, Some(program)) => start_node_of(program, &node.config, &node.log)?,
+            (Build::Held, _) => {
+                start_node_with(&node.config, &node.log, &[format!("cluster.hold_level={LEVEL_FLOOR}")])?
+            }
+            _ => start_node(&node.config, &node.log)?,
         };
         self.links.runs(child.id().unwrap_or_default(), self.members[index].id);
         node.child = Some(child);
@@ -162,8 +166,8 @@ impl OwnCluster {
             Act::Kill => self.end(index, Signal::SIGKILL).await,
             Act::Terminate => self.end(index, Signal::SIGTERM).await,
             Act::Start => self.start_node(index),
-            Act::StartAsNew | Act::StartAsOld => {
-                self.nodes[index].is_old = act == Act::StartAsOld;
+            Act::StartAs(build) => {
+                self.nodes[index].build = build;
                 self.start_node(index)
             }
             Act::Pause => self.signal(index, Signal::SIGSTOP),

@@ -5,7 +5,6 @@ use api::event::Body as Event;
 use counterfoil_core::Ledger;
 use counterfoil_core::command::{SetTradingHours, TradingCalendar};
 use counterfoil_core::event::Right;
-use counterfoil_core::rules::RUNNING_CALENDARS_SINCE;
 use counterfoil_core::types::{AccountId, Amount, MarketId, Over, PrincipalId, Quantity, Role, Timestamp};
 use counterfoil_proto::convert::{FromWire, ToWire};
 use counterfoil_proto::v1 as api;
@@ -78,7 +77,7 @@ fn calendar_command(
     let calendar = <SetTradingHours as FromWire<api::SetTradingHours>>::from_wire(&set, "").ok()?.calendar?;
     let session = calendar.next_session(now);
     let is_computed = session.iter().map(|change| change.at.0).eq(event.changes.iter().map(|change| change.time));
-    if ledger.feature_level() < RUNNING_CALENDARS_SINCE || !is_computed {
+    if !is_computed {
         return None;
     }
     // Only an edit can keep an operator's phase, or leave no session.

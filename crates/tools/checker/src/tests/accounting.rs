@@ -1,7 +1,6 @@
 //! Checks histories with named accounts, text keys and transactions.
 
 use super::*;
-use crate::LEVEL_ACCOUNTING;
 
 const SECOND: u64 = 1_000_000_000;
 
@@ -67,7 +66,7 @@ impl World {
     /// Like [`Self::new`], then raises the feature level, names the traders and opens a fee account.
     fn with_names() -> Self {
         let mut world = Self::new();
-        world.level = Some(LEVEL_ACCOUNTING);
+        world.level = Some(counterfoil_core::rules::LEVEL_NEWEST);
         world.apply(&[]);
         world.accept("name ann", describe(ANN, "users:ann", &[("tier", "gold"), ("region", "eu")]));
         world.accept("name bob", describe(BOB, "users:bob", &[]));

@@ -25,7 +25,7 @@ fn report(world: &mut World, reporter: api::Side, fees: Option<api::TradeFees>) 
 #[test]
 fn foreign_venue_commands_are_reconstructed_from_records() {
     let mut world = World::new();
-    world.level = Some(crate::LEVEL_ACCOUNTING);
+    world.level = Some(counterfoil_core::rules::LEVEL_NEWEST);
     let (market_id, tier) = (MARKET, "vip".to_owned());
     let rates = Some(api::FeeRates { maker_fee: 0, taker_fee: 20_000 });
     for body in [
@@ -73,7 +73,7 @@ fn foreign_venue_commands_are_reconstructed_from_records() {
 #[test]
 fn foreign_phase_commands_that_extend_an_auction_are_reconstructed() {
     let mut world = World::new();
-    world.level = Some(crate::LEVEL_ACCOUNTING);
+    world.level = Some(counterfoil_core::rules::LEVEL_NEWEST);
     let market_id = MARKET;
     let phase = |phase: api::Phase| Body::SetMarketPhase(api::SetMarketPhase { market_id, phase: phase.into() });
     let bands = Some(api::PriceBands { static_band: 100_000, dynamic_band: 0, auction_seconds: 3_600 });
@@ -104,7 +104,7 @@ fn foreign_phase_commands_that_extend_an_auction_are_reconstructed() {
 #[test]
 fn foreign_calendars_and_their_edits_are_reconstructed() {
     let mut world = World::new();
-    world.level = Some(counterfoil_core::rules::RUNNING_CALENDARS_SINCE);
+    world.level = Some(counterfoil_core::rules::LEVEL_NEWEST);
     let market_id = MARKET;
     let calendar = Some(api::TradingCalendar {
         zone: "UTC".to_owned(),

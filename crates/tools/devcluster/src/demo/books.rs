@@ -1,5 +1,4 @@
-//! The accounting part of the demo data, which requires feature level 3: names for the exchange's accounts, and a small
-//! wallet business. The wallets have their own accounts, so the traders' balances are the same at every feature level.
+//! The accounting part of the demo data: names for the exchange's accounts, and a small wallet business.
 //!
 //! A restart repeats these commands, so a released command must never change. Add new commands with new keys instead.
 
@@ -8,9 +7,6 @@ use api::command::Body;
 use counterfoil_client::api;
 
 use super::{FEES, ISSUER, TRADERS, USD};
-
-/// The lowest feature level that accepts these commands.
-pub const LEVEL_MIN: u32 = 3;
 
 /// The names of [`TRADERS`].
 pub const TRADER_NAMES: [&str; 2] = ["customers:ann", "customers:bob"];

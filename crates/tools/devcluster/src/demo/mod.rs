@@ -153,12 +153,6 @@ pub async fn fill_exchange(client: &Client) -> Result<(), ClusterError> {
 /// Loads the account names and the transactions, or returns the reason why they cannot be loaded. That is not an error:
 /// the user of an older data directory may already have taken one of the names or closed a period.
 async fn fill_books(client: &Client) -> Result<Option<String>, ClusterError> {
-    // A node reports the feature level from its own state, so wait until that state is current.
-    client.list_assets(api::ListAssetsRequest::default()).await?;
-    let level = client.get_status(api::GetStatusRequest {}).await?.feature_level;
-    if level < books::LEVEL_MIN {
-        return Ok(Some(format!("the cluster is at feature level {level}; run `ctl cluster upgrade` and restart")));
-    }
     match submit(client, books::accounts()).await? {
         // The transactions refer to accounts by name, so they must not run if a name belongs to another account.
         Some(rejection) => Ok(Some(rejection)),

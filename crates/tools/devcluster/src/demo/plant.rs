@@ -54,10 +54,9 @@ const JOBS: [Job; 3] = [
     Job { desks: 20, start: 5, due: 12, completed: 0 },
 ];
 
-/// Creates the plant, unless the ledger has any plant or is at too low a feature level.
+/// Creates the plant, unless the ledger has any plant.
 pub async fn open_plant(client: &Client) -> Result<(), ClusterError> {
-    let has_plant = !client.list_plants(api::ListPlantsRequest::default()).await?.plants.is_empty();
-    if has_plant || client.get_status(api::GetStatusRequest {}).await?.feature_level < books::LEVEL_MIN {
+    if !client.list_plants(api::ListPlantsRequest::default()).await?.plants.is_empty() {
         return Ok(());
     }
     let today = (SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_secs() / 86_400) as i32;

@@ -54,13 +54,6 @@ pub struct Traders {
 impl Traders {
     /// Opens the traders' accounts, unless they already exist.
     pub async fn open(client: Client) -> Result<Self, ClusterError> {
-        let level = client.get_status(api::GetStatusRequest {}).await?.feature_level;
-        if level < books::LEVEL_MIN {
-            let reason = format!(
-                "the cluster is at feature level {level}; start it without this option and run `ctl cluster upgrade`"
-            );
-            return Err(ClusterError::Usage { option: "--traders", reason });
-        }
         let mut makers = Vec::new();
         for name in MAKERS.into_iter().chain(TAKERS) {
             let r#type = api::AccountType::Liability.into();
