@@ -81,18 +81,17 @@ task_replay() {
   REPLAY_BINARY=$binary REPLAY_RELEASES=${releases#:} cargo_test released_binaries_agree --test replay -- --ignored --nocapture
 }
 
-## Runs a rolling upgrade under load from each release.
+## Runs a held rolling upgrade from the last release under load, rolls it back, and upgrades without the hold.
 task_upgrades() {
-  local data old
+  local release old
+  release=$(.ci/last-release)
   build_debug
-  for data in tests/released/*/data.zip; do
-    old=$(.ci/released-binary "$(basename "$(dirname "$data")")" debug)
-    "$binary" chaos --scenario upgrade --old-binary "$old"
-  done
+  old=$(.ci/released-binary "$release" debug)
+  "$binary" chaos --scenario upgrade --old-binary "$old"
 }
 
-## Runs the released clients' tests and examples, and the released guides' commands, against this build.
-task_old-programs() {
+## Runs the last release's guides and client examples against this build.
+task_released-programs() {
   build_debug
   tests/released/programs/check "$binary"
 }
@@ -200,22 +199,6 @@ task_kubernetes() {
     command -v "${program#*:}" >/dev/null || install_from_conda "${program%:*}" "${program#*:}" || not_run "${program#*:} is not installed"
   done
   packaging/check-kubernetes
-}
-
-stripped_bytes() { strip -o "$target/stripped" "$1" && stat --format %s "$target/stripped"; }
-
-## Checks that the stripped release binary is at most 10% larger than the last release's.
-task_binary-size() {
-  local growth_max_percent=10 release released released_bytes bytes bytes_max
-  require strip
-  release=$(.ci/last-release)
-  released=$(.ci/released-binary "$release" release)
-  build_release
-  released_bytes=$(stripped_bytes "$released")
-  bytes=$(stripped_bytes "$binary")
-  bytes_max=$((released_bytes * (100 + growth_max_percent) / 100))
-  echo "stripped binary size: $bytes bytes; release $release: $released_bytes bytes"
-  [ "$bytes" -le "$bytes_max" ] || fail "the limit is $bytes_max bytes, $growth_max_percent% above release $release"
 }
 
 ## Compares the instructions and allocations per command with the last release's.

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass
 from itertools import zip_longest
 from typing import Any
 
@@ -18,17 +17,6 @@ _LOG_POSITIONS = ("position.term", "position.index")
 _NANOSECONDS = re.compile(r"\d{19}")
 # The two clusters run at the same time, but not in step.
 _CLOCK_TOLERANCE_NS = 10 * 60 * 10**9
-
-
-@dataclass(frozen=True)
-class Change:
-    path: str
-    released: Any = ABSENT
-    today: Any = ABSENT
-
-    def covers(self, found: Change) -> bool:
-        """Returns whether this listed change is the one that was found."""
-        return self.path == found.path and not any(changes([self.released, self.today], [found.released, found.today]))
 
 
 def parse(output: str) -> Any:
@@ -45,7 +33,8 @@ def parse(output: str) -> Any:
     return documents[0] if len(documents) == 1 else documents
 
 
-def changes(released: Any, today: Any, path: str = "") -> Iterator[Change]:
+def changes(released: Any, today: Any, path: str = "") -> Iterator[str]:
+    """Describes each value of `released` that is absent or different today."""
     if isinstance(released, dict) and isinstance(today, dict):
         for key, value in released.items():
             yield from changes(value, today.get(key, ABSENT), f"{path}.{key}".lstrip("."))
@@ -53,7 +42,7 @@ def changes(released: Any, today: Any, path: str = "") -> Iterator[Change]:
         for index, (before, after) in enumerate(zip_longest(released, today, fillvalue=ABSENT)):
             yield from changes(before, after, f"{path}[{index}]")
     elif not _is_equivalent(released, today, path):
-        yield Change(path, released, today)
+        yield f"{path or 'the output'} was {released!r}, and is {today!r}"
 
 
 def _is_equivalent(released: Any, today: Any, path: str) -> bool:

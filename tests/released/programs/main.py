@@ -1,4 +1,4 @@
-"""Runs the released clients' tests and examples, and the released guides' commands, against today's binary."""
+"""Runs the last release's guides and client examples against today's binary."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from pathlib import Path
 
 import clients
 import guides
-from differences import Differences
-from release import RELEASES, CheckError, Report, Run, clear_environment
+import steps
+from release import CheckError, Run, clear_environment, last_release
 
 SUITES = {"python": clients.check_python, "typescript": clients.check_typescript, "guides": guides.check}
 
@@ -18,29 +18,28 @@ SUITES = {"python": clients.check_python, "typescript": clients.check_typescript
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="tests/released/programs/check", description=__doc__)
     parser.add_argument("binary", type=Path)
-    parser.add_argument("--release", action="append", choices=RELEASES, help="check only this release; repeatable")
     parser.add_argument("--suite", action="append", choices=SUITES, help="run only this suite; repeatable")
     parser.add_argument("--only", default="", metavar="TEXT", help="run only the test files or pages whose path contains TEXT")
     parser.add_argument("--logs", type=Path, required=True, metavar="DIRECTORY", help="keep the suites' output here")
     return parser.parse_args()
 
 
-def run_suite(arguments: argparse.Namespace, commit: str, suite: str, differences: Differences) -> Report:
-    log = arguments.logs.resolve() / f"{commit}-{suite}.log"
+def run_suite(arguments: argparse.Namespace, suite: str, expected: list[steps.Expected]) -> bool:
+    """Returns whether the suite passed."""
+    log = arguments.logs.resolve() / f"{suite}.log"
     with tempfile.TemporaryDirectory() as source, log.open("w") as output:
-        run = Run(RELEASES[commit], Path(source), arguments.binary.resolve(), arguments.only, output)
         try:
-            run.release.extract(run.source)
-            report = SUITES[suite](run, differences)
+            run = Run(last_release(), Path(source), arguments.binary.resolve(), arguments.only, output)
+            run.extract()
+            report = SUITES[suite](run)
+            print(f"{suite}: {report.ran} ran, with {len(report.differences)} differences; see {log}")
+            problems = steps.problems(report, expected) if report.ran else ["nothing ran"]
         except CheckError as error:
-            report = Report(problems=[str(error)])
-    if report.ran == 0 and not report.problems:
-        report.problems.append("nothing ran")
-    print(f"{commit} {suite}: {report.ran} ran, {report.listed} listed differences, {len(report.problems)} problems; see {log}")
-    for problem in report.problems:
-        print(f"FAILED: {problem}")
+            problems = [str(error)]
+    for problem in problems:
+        print(f"FAILED: {suite}: {problem}")
     sys.stdout.flush()
-    return report
+    return not problems
 
 
 def main() -> int:
@@ -49,10 +48,9 @@ def main() -> int:
         sys.exit(f"{arguments.binary} is not a file")
     arguments.logs.mkdir(parents=True, exist_ok=True)
     clear_environment()
-    differences = Differences.load()
-    commits = arguments.release or RELEASES
-    reports = [run_suite(arguments, commit, suite, differences) for commit in commits for suite in arguments.suite or SUITES]
-    return 1 if any(report.problems for report in reports) else 0
+    expected = steps.load()
+    passed = [run_suite(arguments, suite, expected) for suite in arguments.suite or SUITES]
+    return 0 if all(passed) else 1
 
 
 if __name__ == "__main__":

@@ -12,7 +12,9 @@ from cluster import DevCluster
 
 _BLOCK = re.compile(r"^```\w*\n(.*?)^```", re.MULTILINE | re.DOTALL)
 # A command continues after a backslash, and inside single quotes.
-_COMMAND = re.compile(r"^(?:\$ )?((?:counterfoil ctl|curl|kill -9) (?:\\\n|'[^']*'|#.*|[^\n'])*)", re.MULTILINE)
+_COMMAND = re.compile(
+    r"^(?:\$ )?((?:counterfoil ctl|curl|kill -9|export(?= COUNTERFOIL_API_LEVEL)) (?:\\\n|'[^']*'|#.*|[^\n'])*)", re.MULTILINE
+)
 _HTTP_PORTS = (7701, 7702, 7703)
 _TIMEOUT_SECONDS = 120
 
@@ -34,7 +36,6 @@ class Program:
     """The binary that provides both the cluster and `ctl`, and how `ctl` is called."""
 
     binary: Path
-    api_level: int | None
     is_json: bool
 
 
@@ -54,20 +55,20 @@ def _is_runnable(command: str) -> bool:
 def _prelude(program: Program, cluster: DevCluster) -> str:
     """Returns the shell code that directs a page's commands, as they are typed, to `cluster`."""
     output = "--output json" if program.is_json else ""
-    level = "" if program.api_level is None else f"COUNTERFOIL_API_LEVEL={program.api_level}"
     routes = [
         f"--connect-to 127.0.0.1:{port}:{cluster.url(node).removeprefix('http://')}"
         for node, port in zip(cluster.members, _HTTP_PORTS, strict=True)
     ]
     return (
-        f'counterfoil() {{ COUNTERFOIL_ENDPOINT={cluster.endpoints} {level} "$0" "$1" {output} "${{@:2}}"; }}\n'
+        f'counterfoil() {{ COUNTERFOIL_ENDPOINT={cluster.endpoints} "$0" "$1" {output} "${{@:2}}"; }}\n'
         f'curl() {{ command curl --silent --show-error --noproxy "*" {" ".join(routes)} "$@"; }}\n'
     )
 
 
 def run_page(page: Page, program: Program) -> list[Result]:
-    """Returns the result of each command but `kill`, which crashes the leader."""
+    """Returns the result of each command but `kill`, which crashes the leader, and `export`, which affects the later ones."""
     results = []
+    exports = ""
     with (
         tempfile.TemporaryDirectory() as directory,
         DevCluster(program.binary, Path(directory), options=page.dev_options) as cluster,
@@ -76,8 +77,11 @@ def run_page(page: Page, program: Program) -> list[Result]:
             if command.startswith("kill"):
                 cluster.kill(cluster.leader())
                 continue
+            if command.startswith("export"):
+                exports += f"{command}\n"
+                continue
             done = subprocess.run(
-                ["bash", "-c", _prelude(program, cluster) + command, program.binary],
+                ["bash", "-c", _prelude(program, cluster) + exports + command, program.binary],
                 cwd=page.source,
                 stdin=subprocess.DEVNULL,
                 capture_output=True,

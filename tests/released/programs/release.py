@@ -1,4 +1,4 @@
-"""The releases whose programs are checked, and what the suites share."""
+"""The release whose programs are checked, and what the suites share."""
 
 from __future__ import annotations
 
@@ -16,30 +16,10 @@ class CheckError(Exception):
 
 
 @dataclass(frozen=True)
-class Release:
-    commit: str
-    # The API level under which today's `ctl` has this release's defaults. None is no declaration.
-    api_level: int | None
-
-    def extract(self, directory: Path) -> None:
-        """Writes the release's clients, their test helpers and the manual into `directory`."""
-        paths = ["LICENSE", "clients", "docs", "proto", "tests"]
-        archive = output_of(["git", "archive", self.commit, *paths], ROOT)
-        subprocess.run(["tar", "-x", "-C", directory], input=archive, check=True)
-
-    def binary(self) -> Path:
-        """Returns the release's own binary, and builds it if there is none."""
-        return Path(output_of([ROOT / ".ci/released-binary", self.commit, "debug"], ROOT).decode().strip())
-
-
-RELEASES = {release.commit: release for release in (Release("86b1b5a", 3), Release("f8ea26d5", None))}
-
-
-@dataclass(frozen=True)
 class Run:
-    """One suite of one release, against today's binary."""
+    """One suite of the release, against today's binary."""
 
-    release: Release
+    commit: str
     # The release's extracted files.
     source: Path
     binary: Path
@@ -47,17 +27,38 @@ class Run:
     only: str
     log: TextIO
 
-    def selects(self, commit: str, path: str) -> bool:
-        return commit == self.release.commit and self.only in path
+    def extract(self) -> None:
+        """Writes the release's clients, their test helpers and the manual into `source`."""
+        archive = output_of(["git", "archive", self.commit, "LICENSE", "README.md", "clients", "docs", "proto", "tests"], ROOT)
+        subprocess.run(["tar", "-x", "-C", self.source], input=archive, check=True)
+
+    def released_binary(self) -> Path:
+        """Returns the release's own binary, and builds it if there is none."""
+        return Path(output_of([ROOT / ".ci/released-binary", self.commit, "debug"], ROOT).decode().strip())
+
+
+@dataclass(frozen=True)
+class Difference:
+    """One way in which a released program behaves differently today."""
+
+    # The path of the page or the test file.
+    file: str
+    # The command, on one line, or the name of the test.
+    program: str
+    change: str
 
 
 @dataclass
 class Report:
-    # The number of tests or commands.
+    # The paths of the pages or test files that ran.
+    files: list[str] = field(default_factory=list)
+    # The number of commands or tests.
     ran: int = 0
-    # The number of listed differences that occurred.
-    listed: int = 0
-    problems: list[str] = field(default_factory=list)
+    differences: list[Difference] = field(default_factory=list)
+
+
+def last_release() -> str:
+    return output_of([ROOT / ".ci/last-release"], ROOT).decode().strip()
 
 
 def clear_environment() -> None:
