@@ -2,6 +2,7 @@
 
 mod accounting;
 pub mod client;
+mod defaults;
 mod idempotency;
 mod input;
 pub mod origins;
@@ -237,7 +238,7 @@ async fn invalid_requests_return_descriptive_errors() {
             400,
             "MALFORMED",
             "command.newOrder.quantity",
-            "digit",
+            "an integer",
         ),
         (execute, "{\"command\":{\"id\":\"7\",\"newOrder\":{}}}", 400, "MISSING", "command.newOrder.side", "required"),
         ("/v1/CommandService/Submit", &large("{},"), 413, "MESSAGE_TOO_LARGE", "", "100000 objects"),
@@ -315,18 +316,18 @@ async fn malformed_authorization_header_does_not_fall_back_to_the_certificate() 
         let request = request.header("authorization", authorization).body(Full::default()).expect("a request");
         administrator.send(0, request).await.0
     };
-    let malformed = ["Bearer undefined", "Bearer [object Object]", "Bearer ", "cf_1_2", "Token cf_1_2"];
+    let tokens = ["Bearer undefined", "Bearer [object Object]", "Bearer eyJhbGciOiJub25lIn0.e30.c2ln", "Bearer opaque"];
+    let others = ["cf_1_2", "Token cf_1_2", "Basic YW5uOnNlY3JldA==", "key"];
     for method in ["GetCaller", "ListPrincipals"] {
-        for header in malformed {
+        for header in tokens.into_iter().chain(others).chain(["Bearer "]) {
             assert_eq!(status(method, header).await, StatusCode::UNAUTHORIZED, "{method}: {header:?}");
-        }
-        for header in ["Basic YW5uOnNlY3JldA==", "Bearer eyJhbGciOiJub25lIn0.e30.c2ln", "Bearer opaque", "key"] {
-            assert_eq!(status(method, header).await, StatusCode::OK, "a proxy's credential is ignored: {header}");
         }
     }
     cluster.only().accept(command(Body::SetAccess(counterfoil::proto::v1::SetAccess { enabled: false }))).await;
-    for header in malformed {
-        assert_eq!(status("GetCaller", header).await, StatusCode::OK, "access control is disabled: {header:?}");
+    for (headers, expected) in [(tokens, StatusCode::UNAUTHORIZED), (others, StatusCode::OK)] {
+        for header in headers {
+            assert_eq!(status("GetCaller", header).await, expected, "access control is disabled: {header:?}");
+        }
     }
     cluster.stop().await;
 }

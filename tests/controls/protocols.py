@@ -13,6 +13,8 @@ from google.protobuf import descriptor_pool, json_format, message_factory
 from websockets.sync.client import connect
 
 TIMEOUT_SECONDS = 60
+# The HTTP status of a rejected command, whose body is the usual response.
+REJECTED = 422
 
 
 class Failed(Exception):
@@ -77,6 +79,8 @@ class Caller:
             with urllib.request.urlopen(query, timeout=TIMEOUT_SECONDS, context=self.tls) as response:
                 return json.load(response)
         except urllib.error.HTTPError as error:
+            if error.code == REJECTED:
+                return json.load(error)
             raise failure(json.load(error)) from None
 
     @retried

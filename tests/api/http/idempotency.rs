@@ -11,11 +11,8 @@ const SUBMIT: &str = "/v1/CommandService/Submit";
 const REFUND: &str = "/v1/OperationService/RefundTransfer";
 
 /// Sends a request with one header for each of `keys`.
-async fn post(web: &HttpClient, path: &str, level: Option<u32>, keys: &[&str], body: &Value) -> (StatusCode, Value) {
+async fn post(web: &HttpClient, path: &str, keys: &[&str], body: &Value) -> (StatusCode, Value) {
     let mut request = Request::builder().method(Method::POST).uri(path).header("content-type", "application/json");
-    if let Some(level) = level {
-        request = request.header("counterfoil-api-level", level);
-    }
     for key in keys {
         request = request.header("idempotency-key", *key);
     }
@@ -33,18 +30,18 @@ async fn the_header_is_the_key_of_a_command_or_an_operation() {
     let (cluster, web) = HttpClient::start(1).await;
     set_up(cluster.only()).await;
     let (plain, keyed) = (json!({ "command": gift(None, 5) }), json!({ "command": gift(Some("gift"), 5) }));
-    let (_, first) = post(&web, EXECUTE, None, &["gift"], &plain).await;
+    let (_, first) = post(&web, EXECUTE, &["gift"], &plain).await;
     assert!(first["result"]["key"] == "gift" && first["result"].get("rejection").is_none(), "{first}");
     for (keys, body) in [(&["\"gift\""][..], &plain), (&["gift"][..], &keyed), (&[][..], &keyed)] {
-        let (_, retry) = post(&web, EXECUTE, Some(5), keys, body).await;
+        let (_, retry) = post(&web, EXECUTE, keys, body).await;
         assert_eq!(retry["result"]["duplicate"], true, "{retry}");
     }
-    let (_, reused) = post(&web, EXECUTE, Some(5), &["gift"], &json!({ "command": gift(None, 6) })).await;
+    let (_, reused) = post(&web, EXECUTE, &["gift"], &json!({ "command": gift(None, 6) })).await;
     assert_eq!(reused["result"]["rejection"], "REJECTION_ID_REUSED", "{reused}");
 
     let refund = json!({ "transferKey": "gift", "amount": 2 });
     for duplicate in [Value::Null, json!(true)] {
-        let (_, response) = post(&web, REFUND, Some(5), &["refund"], &refund).await;
+        let (_, response) = post(&web, REFUND, &["refund"], &refund).await;
         let result = &response["result"];
         assert_eq!((&result["key"], &result["duplicate"]), (&json!("refund"), &duplicate), "{response}");
     }
@@ -52,7 +49,7 @@ async fn the_header_is_the_key_of_a_command_or_an_operation() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_header_that_cannot_apply_is_refused_only_at_api_level_5() {
+async fn a_header_that_cannot_apply_is_refused() {
     let (cluster, web) = HttpClient::start(1).await;
     set_up(cluster.only()).await;
     let (single, batch) = (json!({ "command": gift(Some("a"), 1) }), json!({ "commands": [gift(Some("b"), 1)] }));
@@ -62,13 +59,11 @@ async fn a_header_that_cannot_apply_is_refused_only_at_api_level_5() {
         (EXECUTE, &["\"a"][..], &single, "MALFORMED"),
         (SUBMIT, &["b"][..], &batch, "NOT_ALLOWED_HERE"),
     ] {
-        let (status, error) = post(&web, path, Some(5), keys, body).await;
+        let (status, error) = post(&web, path, keys, body).await;
         assert_eq!((status, &error["reason"]), (StatusCode::BAD_REQUEST, &json!(reason)), "{error}");
         assert_eq!(error["field"], "Idempotency-Key");
-        let (status, response) = post(&web, path, None, keys, body).await;
-        assert_eq!(status, StatusCode::OK, "{response}");
     }
-    let (_, error) = post(&web, EXECUTE, None, &["a, b"], &json!({ "command": gift(None, 1) })).await;
+    let (_, error) = post(&web, EXECUTE, &["a, b"], &json!({ "command": gift(None, 1) })).await;
     assert_eq!(error["field"], "Idempotency-Key", "{error}");
     cluster.stop().await;
 }

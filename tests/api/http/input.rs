@@ -20,13 +20,16 @@ async fn ambiguous_requests_are_rejected_and_have_no_effect() {
         ("2", r#"1,"asset_id":2"#, "command.transfer.assetId", "twice"),
         ("5", r#"1,"expiresAfterSeconds":60"#, "command.transfer.expiresAfterSeconds", "only for pending"),
         ("3", "1.00000000000000001", "command.transfer.amount", "an integer"),
+        ("6", "24.00", "command.transfer.amount", "24.00 USD is 2400"),
+        ("7", r#""24.00""#, "command.transfer.amount", "24.00 USD is 2400"),
+        ("8", "24e2", "command.transfer.amount", "without a point or an exponent"),
     ] {
         let text = format!(r#"{{"command":{{"id":"{id}","transfer":{{{accounts},"amount":{amount}}}}}}}"#);
         let (status, error) = web.post(0, EXECUTE, &text).await;
         assert_eq!((status, &error["path"]), (StatusCode::BAD_REQUEST, &json!(field)), "{error}");
         assert!(error["message"].as_str().is_some_and(|message| message.contains(words)), "{error}");
     }
-    let asset = json!({ "assetId": 77, "code": USD.to_string(), "kind": "CURRENCY" });
+    let asset = json!({ "assetId": 77, "code": USD.to_string(), "scale": 2, "kind": "CURRENCY" });
     web.post(0, EXECUTE, &json!({ "command": { "id": "c0de", "createAsset": asset } }).to_string()).await;
     let transfer = json!({ "debitAccountId": ANN, "creditAccountId": BOB, "assetId": USD.to_string(), "amount": 1 });
     let (_, error) = web.post(0, EXECUTE, &json!({ "command": { "id": "4", "transfer": transfer } }).to_string()).await;
@@ -38,6 +41,10 @@ async fn ambiguous_requests_are_rejected_and_have_no_effect() {
     }
     let (_, response) = web.get(0, &format!("/v1/QueryService/GetAsset?assetId={USD}")).await;
     assert_eq!(response["asset"]["code"], "USD", "{response}");
+    for query in ["page.size=2.0", "page.size=1e1", "fromTime=1.0", "assetId=1.0"] {
+        let (status, error) = web.get(0, &format!("/v1/QueryService/ListPostings?accountId={ANN}&{query}")).await;
+        assert!(status.is_client_error(), "{query}: {error}");
+    }
     let (_, account) = web.get(0, &format!("/v1/QueryService/GetAccount?accountId={ANN}")).await;
     assert_eq!(account["balances"][0]["posted"], json!(FUNDS.to_string()), "{account}");
     cluster.stop().await;

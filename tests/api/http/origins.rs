@@ -113,10 +113,9 @@ async fn page_from_another_origin_cannot_use_the_client_certificate() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn strict_authorization_never_falls_back_to_the_certificate() {
+async fn an_invalid_token_never_falls_back_to_the_certificate() {
     let pki = TestPki::new();
-    let strict = |config: &mut Config| config.server.strict_authorization = true;
-    let (cluster, web) = HttpClient::with_access_control_and(&pki, 1, strict).await;
+    let (cluster, web) = HttpClient::with_access_control(&pki).await;
     let (_, token) = add_reader(cluster.only()).await;
     let caller = async |token: Option<&str>| {
         let (status, json) = web.as_client(&pki, Some("client"), token).get(0, "/v1/AccessService/GetCaller").await;

@@ -25,6 +25,7 @@ use crate::api::node::{ANN, BOB, MARKET, TIMEOUT, buy, command, free_address, se
 const BOOK: &str = "MarketDataService/StreamBook";
 const TRADES: &str = "MarketDataService/StreamTrades";
 const WATCH: &str = "EventService/Watch";
+const EXECUTE: &str = "CommandService/Execute";
 const SESSION: &str = "CommandService/Session";
 const MARKETS: &str = "QueryService/ListMarkets";
 
@@ -320,12 +321,50 @@ async fn the_endpoint_can_be_disabled() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn authenticate_declares_the_api_level_of_later_calls() {
-    let (cluster, web) = HttpClient::start_with(1, |config| config.raft.level_known = 4).await;
+    let (cluster, web) = HttpClient::start_with(1, |config| config.raft.level_known = 5).await;
     set_up(cluster.only()).await;
     let mut socket = Socket::open(&web, 0).await;
-    socket.call(1, "Authenticate", json!({ "apiLevel": 5 })).await;
+    socket.call(1, "Authenticate", json!({ "apiLevel": 6 })).await;
     assert_eq!(socket.call(2, MARKETS, json!({})).await["error"]["reason"], "LEVEL_TOO_LOW");
-    socket.call(3, "Authenticate", json!({ "apiLevel": 4 })).await;
-    assert_eq!(socket.call(4, MARKETS, json!({})).await["result"]["markets"][0]["symbol"], "AAPL/USD");
+    let refused = socket.call(3, "Authenticate", json!({ "apiLevel": 4 })).await;
+    assert!(refused["error"]["message"].as_str().is_some_and(|it| it.contains("CHANGELOG")), "{refused}");
+    socket.call(4, "Authenticate", json!({ "apiLevel": 5, "finePrices": true })).await;
+    assert_eq!(socket.call(5, MARKETS, json!({})).await["result"]["markets"][0]["symbol"], "AAPL/USD");
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_invalid_token_does_not_fall_back_to_the_certificate() {
+    let pki = TestPki::new();
+    let (cluster, web) = HttpClient::with_access_control(&pki).await;
+    let mut socket = Socket::open(&web.as_client(&pki, Some("client"), Some("of-another-system")), 0).await;
+    assert_eq!(socket.call(1, MARKETS, json!({})).await["error"]["code"], "UNAUTHENTICATED");
+    for token in [json!("of-another-system"), Value::Null] {
+        let mut socket = Socket::open(&web.as_client(&pki, Some("client"), None), 0).await;
+        assert_eq!(socket.call(1, "Authenticate", json!({ "token": token })).await["error"]["code"], "UNAUTHENTICATED");
+        assert_eq!(socket.call(2, MARKETS, json!({})).await["error"]["code"], "UNAUTHENTICATED");
+    }
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_quantity_with_a_point_is_refused_and_a_cancelled_trade_is_streamed() {
+    let (cluster, web) = HttpClient::start(1).await;
+    set_up(cluster.only()).await;
+    cluster.only().accept(sell(ANN, 5, 100)).await;
+    let mut socket = Socket::open(&web, 0).await;
+    socket.call(1, TRADES, json!({ "marketId": MARKET })).await;
+    let buy = |quantity: Value| {
+        let order =
+            json!({ "accountId": BOB, "marketId": MARKET, "side": "BUY", "quantity": quantity, "limitPrice": 100 });
+        json!({ "command": { "key": "buy", "newOrder": order } })
+    };
+    let refused = socket.call(2, EXECUTE, buy(json!(2.0))).await;
+    assert_eq!(refused["error"]["path"], "command.newOrder.quantity", "{refused}");
+    socket.call(3, EXECUTE, buy(json!(2))).await;
+    let trade_id = socket.next_with(1, "/data/trades").await["data"]["trades"][0]["tradeId"].clone();
+    socket.call(4, EXECUTE, json!({ "command": { "key": "bust", "cancelTrade": { "tradeId": trade_id } } })).await;
+    let message = socket.next_with(1, "/data/cancelledTradeIds").await;
+    assert_eq!(message["data"]["cancelledTradeIds"], json!([trade_id]));
     cluster.stop().await;
 }

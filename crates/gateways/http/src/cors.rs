@@ -4,11 +4,11 @@
 //! client certificate of a cross-origin request, because some browsers send it regardless of the page's credentials
 //! mode. The API never reads cookies.
 
+use counterfoil_proto::fine_prices;
 use http_body_util::{BodyExt as _, Empty};
 use hyper::header::{
-    ACCESS_CONTROL_ALLOW_HEADERS, ACCESS_CONTROL_ALLOW_METHODS, ACCESS_CONTROL_ALLOW_ORIGIN,
-    ACCESS_CONTROL_EXPOSE_HEADERS, ACCESS_CONTROL_MAX_AGE, ACCESS_CONTROL_REQUEST_METHOD, HOST, HeaderMap, HeaderValue,
-    ORIGIN, VARY,
+    ACCESS_CONTROL_ALLOW_HEADERS, ACCESS_CONTROL_ALLOW_METHODS, ACCESS_CONTROL_ALLOW_ORIGIN, ACCESS_CONTROL_MAX_AGE,
+    ACCESS_CONTROL_REQUEST_METHOD, HOST, HeaderMap, HeaderValue, ORIGIN, VARY,
 };
 use hyper::{Method as Verb, Request, Response, StatusCode};
 
@@ -17,7 +17,6 @@ use crate::event_id::LAST_EVENT_ID;
 use crate::idempotency;
 use crate::request::FORWARDED_HEADERS;
 use crate::response::Body;
-use counterfoil_proto::api_level::WARNING_METADATA;
 
 /// How long a browser may cache a preflight response, in seconds.
 const PREFLIGHT_MAX_AGE: u32 = 600;
@@ -72,7 +71,6 @@ impl Cors {
         }
         if let Some(origin) = origin {
             headers.insert(ACCESS_CONTROL_ALLOW_ORIGIN, origin);
-            headers.insert(ACCESS_CONTROL_EXPOSE_HEADERS, HeaderValue::from_static(WARNING_METADATA));
         }
     }
 }
@@ -90,9 +88,11 @@ pub fn preflight() -> Response<Body> {
     let headers = response.headers_mut();
     headers.insert(ACCESS_CONTROL_ALLOW_METHODS, HeaderValue::from_static("GET, HEAD, POST"));
     headers.insert(ACCESS_CONTROL_MAX_AGE, PREFLIGHT_MAX_AGE.into());
-    // EventSource polyfills send Cache-Control. Tracing libraries send `tracestate`, which nodes ignore.
-    let (key, forwarded) = (idempotency::HEADER_LOWERCASE, FORWARDED_HEADERS.join(", "));
-    let names = format!("cache-control, content-type, tracestate, {LAST_EVENT_ID}, {key}, {forwarded}");
+    // Nodes ignore these: EventSource polyfills send Cache-Control, tracing libraries `tracestate`, and the clients a
+    // declaration of fine prices.
+    let ignored = format!("cache-control, tracestate, {}", fine_prices::METADATA);
+    let forwarded = FORWARDED_HEADERS.join(", ");
+    let names = format!("content-type, {LAST_EVENT_ID}, {}, {forwarded}, {ignored}", idempotency::HEADER_LOWERCASE);
     if let Ok(names) = HeaderValue::from_str(&names) {
         headers.insert(ACCESS_CONTROL_ALLOW_HEADERS, names);
     }

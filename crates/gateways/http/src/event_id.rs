@@ -45,7 +45,7 @@ impl EventId {
     }
 }
 
-/// Where a stream's ids have their timeline. Programs written for earlier releases parse ids as numbers.
+/// Where a stream's ids have their timeline. A program may parse ids as numbers, unless it has sent [`PARAMETER`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum IdStyle {
     /// Nowhere.
@@ -53,8 +53,8 @@ pub enum IdStyle {
     /// In every id. The reader has sent [`PARAMETER`].
     Timelines,
     /// In an id without data after each message. An `EventSource` reconnects with that id, but dispatches no event for
-    /// it, so its program sees only numbers (HTML Standard, 9.2.6). Only a restored ledger sends that id, because a
-    /// node of version 0.2.0 would refuse it during a rolling upgrade.
+    /// it, so its program sees only numbers (HTML Standard, 9.2.6). Only a restored ledger sends that id: a bare
+    /// number means the original timeline.
     EventSource,
 }
 

@@ -1,7 +1,7 @@
 //! The fuzz target of the JSON and query decoders. The first byte of the input selects the RPC.
 
 use prost::Message as _;
-use prost_reflect::{DynamicMessage, Value};
+use prost_reflect::{DynamicMessage, ReflectMessage as _, Value};
 
 use crate::decode::{self, Symbols, key_name};
 use crate::method::methods;
@@ -10,8 +10,8 @@ use crate::query;
 /// Decodes a JSON body, or a query string if the text starts with `?`.
 ///
 /// # Panics
-/// Panics if the standard JSON of a decoded message does not decode to the same message. Messages with text keys are
-/// exempt, because the standard JSON has a key in its id field, which accepts only 16 bytes.
+/// Panics if the standard JSON of a decoded message does not decode to the same message, unless it cannot express the
+/// message.
 pub fn request(bytes: &[u8]) {
     let Some((index, text)) = bytes.split_first() else { return };
     let Some(method) = methods().nth(usize::from(*index)) else { return };
@@ -27,18 +27,24 @@ pub fn request(bytes: &[u8]) {
         }
         None => read(text),
     };
-    let Some(message) = message.filter(|message| !has_text_key(message)) else { return };
+    let Some(message) = message.filter(has_standard_json) else { return };
     let again = serde_json::to_vec(&message).ok().and_then(|json| read(&json));
     assert_eq!(again.map(|it| it.encode_to_vec()), Some(message.encode_to_vec()), "the message must round-trip");
 }
 
-fn has_text_key(message: &DynamicMessage) -> bool {
-    message.fields().any(|(field, value)| match value {
-        Value::Bytes(bytes) => bytes.len() != size_of::<u128>() && key_name(&field).is_some(),
-        Value::Message(inner) => has_text_key(inner),
-        Value::List(items) => items.iter().filter_map(Value::as_message).any(has_text_key),
-        _ => false,
-    })
+/// The standard JSON has a text key in its id field, which accepts only 16 bytes. It also omits an amount of 0, which
+/// then means the full amount.
+fn has_standard_json(message: &DynamicMessage) -> bool {
+    let has_zero_amount = message.descriptor().get_field_by_name("full_amount").is_some()
+        && !message.has_field_by_name("full_amount")
+        && !message.has_field_by_name("amount");
+    !has_zero_amount
+        && message.fields().all(|(field, value)| match value {
+            Value::Bytes(bytes) => bytes.len() == size_of::<u128>() || key_name(&field).is_none(),
+            Value::Message(inner) => has_standard_json(inner),
+            Value::List(items) => items.iter().filter_map(Value::as_message).all(has_standard_json),
+            _ => true,
+        })
 }
 
 /// Returns valid requests.
@@ -48,7 +54,7 @@ pub fn requests() -> Vec<Vec<u8>> {
         (
             "Execute",
             r#"{"command":{"id":"a1","newOrder":{"accountId":1001,"marketId":"AAPL/USD","side":"BUY","quantity":"4",
-            "limitPrice":1.873e4,"expiresAt":"2026-12-26T09:30:00.25+01:00"}}}"#,
+            "limitPrice":18730,"expiresAt":"2026-12-26T09:30:00.25+01:00"}}}"#,
         ),
         (
             "Submit",

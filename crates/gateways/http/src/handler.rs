@@ -21,9 +21,6 @@ use tower::ServiceExt as _;
 
 use crate::accounts::AccountResolver;
 use crate::cors::{self, Cors, CrossOrigin};
-use counterfoil_proto::api_level::WARNING_METADATA;
-use tonic::metadata::MetadataValue;
-
 use crate::error::HttpError;
 use crate::event_id::{EventId, IdStyle, TIMELINE_METADATA};
 use crate::method::{self, Method, ROOT};
@@ -143,7 +140,7 @@ impl Handler {
     ) -> Result<Response<Body>, HttpError> {
         let mut metadata = request::metadata(request.headers());
         ticket::pass_on(&request, self.cors.is_enabled(), &mut metadata, &mut connection_info)?;
-        crate::query::pass_on_declarations(request.uri().query(), &mut metadata)?;
+        crate::query::pass_on_api_level(request.uri().query(), &mut metadata)?;
         let last = EventId::of(&request)?;
         let id_style = IdStyle::of(&request);
         if let Some(timeline) = last.as_ref().and_then(|last| last.timeline.clone()) {
@@ -156,30 +153,26 @@ impl Handler {
             connection_info: connection_info.clone(),
         };
         let refused = Arc::new(OnceLock::new());
-        let warning = Arc::new(OnceLock::new());
-        let (why, noted) = (refused.clone(), warning.clone());
+        let why = refused.clone();
         // The services poll for the message only after admitting the caller, so the body of a refused request is never
         // read.
         let message = async move {
-            let message = reader.message(method, request, last.map(|id| id.sequence), accounts, &noted).await;
+            let message = reader.message(method, request, last.map(|id| id.sequence), accounts).await;
             message.map_err(|refusal| why.set(refusal)).ok()
         };
         let message = futures::stream::once(message).filter_map(std::future::ready);
         let grpc_request = tonic::Request::from_parts(MetadataMap::from_headers(metadata), connection_info, message);
-        let (path, output) = (method.grpc.clone(), method.descriptor.output());
+        let path = method.grpc.clone();
         // If the message was invalid, the services only report that it is missing. Return the original error instead.
         let explain = |status| refused.get().cloned().unwrap_or_else(|| HttpError::from(status));
         // The services are always ready: they refuse excess load instead of applying backpressure.
         let mut api = self.api.clone();
         if method.descriptor.is_server_streaming() {
             let stream = api.streaming(grpc_request, path, PassThroughCodec).await.map_err(explain)?;
-            return Ok(response::events(output, stream, id_style, self.reader.budget.clone()));
+            return Ok(response::events(method.descriptor.output(), stream, id_style, self.reader.budget.clone()));
         }
-        let mut answer = api.client_streaming(grpc_request, path, PassThroughCodec).await.map_err(explain)?;
-        if let Some(warning) = warning.get() {
-            answer.metadata_mut().append(WARNING_METADATA, MetadataValue::from_static(warning));
-        }
-        response::message(output, answer, &self.reader.budget, start_read_timeout(disconnect)).await
+        let encoded = api.client_streaming(grpc_request, path, PassThroughCodec).await.map_err(explain)?.into_inner();
+        response::message(method, encoded, &self.reader.budget, start_read_timeout(disconnect)).await
     }
 
     /// Passes a WebSocket handshake to the gateway, with a client that has the handshake's credentials.
@@ -193,7 +186,7 @@ impl Handler {
             connection_info.insert(CrossOrigin);
         }
         let mut metadata = request::metadata(request.headers());
-        crate::query::pass_on_declarations(request.uri().query(), &mut metadata)?;
+        crate::query::pass_on_api_level(request.uri().query(), &mut metadata)?;
         let accounts = AccountResolver { api: self.api.clone(), metadata, connection_info };
         upgrade(request, ApiClient { reader: self.reader.clone(), accounts })
     }

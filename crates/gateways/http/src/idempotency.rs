@@ -4,7 +4,6 @@
 //! copies it into the message, so the services see the same request in either form.
 
 use bytes::Bytes;
-use counterfoil_proto::api_level::{ApiLevel, Change};
 use counterfoil_proto::convert::Reason;
 use counterfoil_proto::keys::command_id;
 use hyper::header::HeaderMap;
@@ -58,7 +57,7 @@ impl KeyTarget {
 #[derive(Debug)]
 pub struct KeyHeader {
     target: KeyTarget,
-    /// The text key. An error counts only if the header is used.
+    /// The text key, or the reason why the header is invalid.
     key: Result<Bytes, HttpError>,
 }
 
@@ -71,16 +70,13 @@ impl KeyHeader {
         Some(Self { target: KeyTarget::of(method)?, key })
     }
 
-    /// Returns the encoded request with the header's key. Below API level 5, a request whose body has its own keys
-    /// ignores the header, as in the releases that did not know it.
+    /// Returns the encoded request with the header's key.
     ///
     /// # Errors
     /// Returns an error if the header is invalid, differs from the body's key, or accompanies a batch.
-    pub fn apply(self, method: &Method, encoded: Vec<u8>, level: ApiLevel) -> Result<Vec<u8>, HttpError> {
-        let is_checked = level.has(Change::IdempotencyKeyChecked);
+    pub fn apply(self, method: &Method, encoded: Vec<u8>) -> Result<Vec<u8>, HttpError> {
         if self.target == KeyTarget::Batch {
-            let error = not_allowed("is not allowed with a batch: give each command its own key in the body");
-            return if is_checked { Err(error) } else { Ok(encoded) };
+            return Err(not_allowed("is not allowed with a batch: give each command its own key in the body"));
         }
         let request = DynamicMessage::decode(method.descriptor.input(), encoded.as_slice());
         let mut request = request.map_err(|error| HttpError::malformed("", &error.to_string()))?;
@@ -89,7 +85,7 @@ impl KeyHeader {
             *id = self.key?;
             return Ok(request.encode_to_vec());
         }
-        if is_checked && *id != self.key? {
+        if *id != self.key? {
             return Err(not_allowed("differs from the key or id in the body: send only one of them"));
         }
         Ok(encoded)

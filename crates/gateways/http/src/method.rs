@@ -35,6 +35,14 @@ impl Method {
     pub fn reads(&self) -> bool {
         schema::reads(&self.descriptor)
     }
+
+    /// Returns whether the RPC executes a command or an operation, and responds with its one result.
+    pub fn executes_with_one_result(&self) -> bool {
+        match self.descriptor.parent_service().name() {
+            "CommandService" => self.descriptor.name() == "Execute",
+            service => service == "OperationService",
+        }
+    }
 }
 
 /// Returns every RPC of the client API.

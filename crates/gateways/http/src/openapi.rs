@@ -11,16 +11,16 @@ use crate::decode::{Notation, key_name};
 use crate::idempotency::{self, KeyTarget};
 use crate::json::{PACKAGE, pool};
 use crate::method::{Method, ROOT, methods, request_messages};
-use crate::ticket;
+use crate::{response, ticket};
 
 /// The document's path, relative to [`ROOT`].
 pub const PATH: &str = "openapi.json";
 
-const API_DESCRIPTION: &str = "Amounts, prices and quantities are integers in the smallest unit. 64-bit fields are strings, but \
-    requests may also use numbers. Zero, false and empty values are omitted. Requests may use the field names of the \
-    .proto files, and may give 16-byte ids in hexadecimal or as UUIDs. A text key goes in the id field's sibling, \
-    such as `key` for `id`. Base64 must be canonical, and a field may occur only once. Every GET operation also \
-    accepts HEAD.";
+const API_DESCRIPTION: &str = "Amounts, prices and quantities are integers in the smallest unit, without a point or an \
+    exponent. 64-bit fields are strings, but requests may also use numbers. Zero, false and empty values are omitted. \
+    Requests may use the field names of the .proto files, and may give 16-byte ids in hexadecimal or as UUIDs. A text \
+    key goes in the id field's sibling, such as `key` for `id`. Base64 must be canonical, and a field may occur only \
+    once. Every GET operation also accepts HEAD.";
 
 const KEY_HEADER_DESCRIPTION: &str = "The text key, in place of `key` or `id` in the body: 1 to 128 printable ASCII \
     characters, bare or as a quoted string. A key with a comma must be quoted.";
@@ -64,13 +64,13 @@ fn describe() -> Value {
 fn operations(method: &Method) -> Value {
     let descriptor = &method.descriptor;
     let media = if descriptor.is_server_streaming() { "text/event-stream" } else { "application/json" };
-    let response = json!({ "schema": reference(descriptor.output().name()) });
+    let content = json!({ media: { "schema": reference(descriptor.output().name()) } });
     let operation = |verb: &str| {
         let operation = json!({
             "operationId": format!("{verb}{}", descriptor.name()),
             "tags": [descriptor.parent_service().name()],
             "responses": {
-                "200": { "description": "A successful response", "content": { media: response } },
+                "200": { "description": "A successful response", "content": content },
                 "default": error_response(),
             },
         });
@@ -85,6 +85,10 @@ fn operations(method: &Method) -> Value {
     if matches!(KeyTarget::of(method), Some(KeyTarget::Command | KeyTarget::Operation)) {
         let header = json!({ "name": idempotency::HEADER, "in": "header", "schema": { "type": "string" } });
         post["parameters"] = vec![described(header, KEY_HEADER_DESCRIPTION)].into();
+    }
+    if method.executes_with_one_result() {
+        let description = "The ledger rejected the command. `result.rejection` has the reason.";
+        post["responses"][response::REJECTED.as_str()] = json!({ "description": description, "content": content });
     }
     let mut operations = json!({ "post": post });
     if method.reads() {
@@ -273,7 +277,9 @@ mod tests {
         assert_eq!(order["properties"]["trailRate"]["x-since"], 3);
         assert_eq!(execute["post"]["x-effect"], "WRITES");
         assert_eq!(execute["post"]["parameters"][0]["name"], "Idempotency-Key");
-        assert!(document["paths"]["/v1/CommandService/Submit"]["post"].get("parameters").is_none());
+        assert_eq!(execute["post"]["responses"]["422"]["content"], execute["post"]["responses"]["200"]["content"]);
+        let submit = &document["paths"]["/v1/CommandService/Submit"]["post"];
+        assert!(submit.get("parameters").is_none() && submit["responses"].get("422").is_none());
         assert_eq!(schemas["Side"]["enum"][1], "SIDE_BUY");
         assert!(schemas["Phase"]["description"].as_str().is_some_and(|text| text.contains("FIX tag 340")));
         assert_eq!(order["properties"]["marketId"]["description"], Notation::MarketSymbol.description());

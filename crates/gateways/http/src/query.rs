@@ -1,6 +1,6 @@
 //! Converts the query parameters of a GET to a JSON request: `accountId=7&page.size=10&consistency.stale=true`.
 
-use counterfoil_proto::{api_level, fine_prices};
+use counterfoil_proto::api_level;
 use hyper::header::{HeaderMap, HeaderValue};
 use prost_reflect::{Kind, MessageDescriptor};
 use serde_json::{Map, Value};
@@ -9,6 +9,7 @@ use crate::decode::{Member, Notation};
 use crate::error::HttpError;
 use crate::{event_id, ticket};
 
+/// The clients send this declaration, which has no effect.
 const FINE_PRICES: &str = "finePrices";
 const API_LEVEL: &str = "apiLevel";
 /// The parameters that are not fields of the request.
@@ -32,19 +33,15 @@ pub fn read(descriptor: &MessageDescriptor, query: &str) -> Result<Value, HttpEr
     Ok(Value::Object(request))
 }
 
-/// Passes on the query parameters that stand for headers, which an `EventSource` and a browser's WebSocket cannot set.
+/// Passes on the parameter `apiLevel` as a header, which an `EventSource` and a browser's WebSocket cannot set.
 ///
 /// # Errors
 /// Returns a `MALFORMED` error if the API level cannot be a header. The services check its value.
-pub fn pass_on_declarations(query: Option<&str>, metadata: &mut HeaderMap) -> Result<(), HttpError> {
-    for (name, value) in form_urlencoded::parse(query.unwrap_or_default().as_bytes()) {
-        if name == FINE_PRICES && value == fine_prices::DECLARED {
-            metadata.insert(fine_prices::METADATA, HeaderValue::from_static(fine_prices::DECLARED));
-        } else if name == API_LEVEL {
-            let level =
-                HeaderValue::from_str(&value).map_err(|_| HttpError::malformed(API_LEVEL, "must be a number"))?;
-            metadata.append(api_level::METADATA, level);
-        }
+pub fn pass_on_api_level(query: Option<&str>, metadata: &mut HeaderMap) -> Result<(), HttpError> {
+    let parameters = form_urlencoded::parse(query.unwrap_or_default().as_bytes());
+    for (_, value) in parameters.filter(|(name, _)| name == API_LEVEL) {
+        let level = HeaderValue::from_str(&value).map_err(|_| HttpError::malformed(API_LEVEL, "must be a number"))?;
+        metadata.append(api_level::METADATA, level);
     }
     Ok(())
 }

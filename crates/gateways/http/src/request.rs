@@ -5,13 +5,11 @@
 //! JSON requires a CORS preflight (OPTIONS), which succeeds only for allowed origins. A GET changes nothing, and other
 //! origins cannot read its response.
 
-use std::sync::{Arc, OnceLock};
-
-use counterfoil_proto::api_level::METADATA as LEVEL_METADATA;
+use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use counterfoil_proto::api_level::{self, ApiLevel};
+use counterfoil_proto::api_level;
 use counterfoil_proto::gateway::TICKET_METADATA;
 use http_body_util::BodyExt as _;
 use hyper::body::Incoming;
@@ -40,14 +38,13 @@ const DRAIN_FACTOR: usize = 4;
 const OBJECTS_MAX: usize = 100_000;
 
 /// The headers that are passed on to the services.
-pub const FORWARDED_HEADERS: [&str; 7] = [
+pub const FORWARDED_HEADERS: [&str; 6] = [
     "authorization",
     "grpc-timeout",
     "traceparent",
     "counterfoil-cluster-id",
     "counterfoil-ledger-id",
     api_level::METADATA,
-    counterfoil_proto::fine_prices::METADATA,
 ];
 
 /// The request field that sets where a stream starts.
@@ -58,12 +55,6 @@ pub fn metadata(headers: &HeaderMap) -> HeaderMap {
     let passed =
         FORWARDED_HEADERS.iter().filter_map(|name| Some((HeaderName::from_static(name), headers.get(*name)?.clone())));
     passed.collect()
-}
-
-/// Returns the API level of a request that the services have admitted, and whose declaration is therefore valid.
-fn admitted_level(metadata: &HeaderMap) -> ApiLevel {
-    let declared = metadata.get(api_level::METADATA).and_then(|value| value.to_str().ok()?.parse().ok());
-    declared.unwrap_or(ApiLevel::UNDECLARED)
 }
 
 /// Reads requests. Cheap to clone.
@@ -77,8 +68,6 @@ pub struct RequestReader {
     pub resolver: Arc<Resolver>,
 }
 
-const ZERO_WARNING: &str = "an amount of 0 means the full amount; declare API level 5 to have it refused";
-
 impl RequestReader {
     /// Reads a GET, HEAD or POST request and returns its encoded protobuf message. A stream resumes after `last`.
     ///
@@ -90,19 +79,14 @@ impl RequestReader {
         request: Request<Incoming>,
         last: Option<u64>,
         accounts: AccountResolver,
-        warning: &OnceLock<&'static str>,
     ) -> Result<Bytes, HttpError> {
         let descriptor = method.descriptor.input();
         let key = KeyHeader::of(method, request.headers());
         let json = self.json(&descriptor, request).await?;
         let symbols = Symbols { has_ticket: accounts.metadata.contains_key(TICKET_METADATA), ..Symbols::default() };
-        let (mut encoded, symbols) = self.encode(&descriptor, json, symbols, &accounts).await?;
-        if symbols.has_zero_for_all && !accounts.metadata.contains_key(LEVEL_METADATA) {
-            _ = warning.set(ZERO_WARNING);
-        }
+        let (mut encoded, _) = self.encode(&descriptor, json, symbols, &accounts).await?;
         if let Some(key) = key {
-            let (bytes, level) = (encoded.len(), admitted_level(&accounts.metadata));
-            encoded = self.budget.work(bytes, move || key.apply(method, encoded, level)).await??;
+            encoded = self.budget.work(encoded.len(), move || key.apply(method, encoded)).await??;
         }
         if let (Some(last), Some(from)) = (last, descriptor.get_field_by_name(FROM)) {
             // In protobuf, the last value of a field wins.
@@ -128,7 +112,6 @@ impl RequestReader {
                 "the request exceeds the limit of {OBJECTS_MAX} objects (every '{{' counts, even in a string)"
             )));
         }
-        symbols.api_level = admitted_level(&accounts.metadata);
         // The first pass collects the symbols and names. If any are new, a second pass substitutes their ids.
         loop {
             let (descriptor, json) = (descriptor.clone(), json.clone());

@@ -4,7 +4,6 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use bytes::Bytes;
-use counterfoil_proto::api_level::WARNING_METADATA;
 use counterfoil_proto::gateway::FROM_SEQUENCE_METADATA;
 use futures::{Stream, StreamExt as _};
 use http_body_util::combinators::UnsyncBoxBody;
@@ -12,6 +11,7 @@ use http_body_util::{BodyExt as _, Empty, Full, StreamBody};
 use hyper::body::{Body as _, Frame};
 use hyper::header::{ALLOW, CACHE_CONTROL, CONTENT_LENGTH, CONTENT_TYPE, HeaderValue, WWW_AUTHENTICATE};
 use hyper::{Response, StatusCode};
+use prost::Message as _;
 use prost_reflect::MessageDescriptor;
 use tokio::time::timeout;
 use tokio_util::sync::DropGuard;
@@ -20,6 +20,7 @@ use tonic::codec::Streaming;
 use crate::encode;
 use crate::error::HttpError;
 use crate::event_id::{IdStyle, IdWriter, TIMELINE_METADATA};
+use crate::method::Method;
 use crate::text::Budget;
 
 /// The body of a response.
@@ -33,8 +34,25 @@ pub const MESSAGE_BYTES_MAX: usize = 8 << 20;
 /// disconnected client is detected only on a write.
 const STREAM_KEEPALIVE_INTERVAL: Duration = Duration::from_secs(15);
 
+/// The status of a rejected command. HTTP libraries retry 408, 409, 429 and 5xx by themselves, but a rejection is final.
+pub const REJECTED: StatusCode = StatusCode::UNPROCESSABLE_ENTITY;
+
 /// The name of the final event of a stream that ends with an error.
 const REFUSED: &str = "refused";
+
+/// The field that the responses of all RPCs [with one result](Method::executes_with_one_result) share.
+#[derive(prost::Message)]
+struct SingleResult {
+    #[prost(message, required, tag = "1")]
+    result: Outcome,
+}
+
+/// The field of `CommandResult` that determines the HTTP status.
+#[derive(prost::Message)]
+struct Outcome {
+    #[prost(int32, tag = "2")]
+    rejection: i32,
+}
 
 fn response(status: StatusCode, kind: &'static str, body: Body) -> Response<Body> {
     let mut response = Response::new(body);
@@ -75,24 +93,26 @@ pub fn without_body(response: Response<Body>) -> Response<Body> {
     Response::from_parts(parts, Empty::new().boxed_unsync())
 }
 
-/// Returns the response to a unary call.
+/// Returns the response to a unary call. A rejected command has the usual body, but an error status, so that a program
+/// that checks only the status does not take it for a success.
 ///
 /// # Errors
 /// Returns an error if the message is too large or the memory budget is exhausted.
 pub async fn message(
-    descriptor: MessageDescriptor,
-    encoded: tonic::Response<Bytes>,
+    method: &Method,
+    encoded: Bytes,
     budget: &Budget,
     written: DropGuard,
 ) -> Result<Response<Body>, HttpError> {
-    let (metadata, encoded, _) = encoded.into_parts();
-    let (mut text, _) = read(descriptor, encoded, budget).await?;
+    let status = if method.executes_with_one_result() && is_rejection(&encoded)? { REJECTED } else { StatusCode::OK };
+    let (mut text, _) = read(method.descriptor.output(), encoded, budget).await?;
     text.push(b'\n');
-    let mut response = json(StatusCode::OK, budget.keep(text, Some(written))?);
-    for warning in metadata.into_headers().get_all(WARNING_METADATA) {
-        response.headers_mut().append(WARNING_METADATA, warning.clone());
-    }
-    Ok(response)
+    Ok(json(status, budget.keep(text, Some(written))?))
+}
+
+fn is_rejection(encoded: &[u8]) -> Result<bool, HttpError> {
+    let response = SingleResult::decode(encoded).map_err(|error| HttpError::unencodable(&error.into()))?;
+    Ok(response.result.rejection != 0)
 }
 
 /// Returns a stream's messages as server-sent events. A message after which a client can resume has the id of its
@@ -172,9 +192,11 @@ pub async fn read(
 mod tests {
     use counterfoil_proto::v1 as pb;
     use prost::Message;
+    use prost_reflect::DynamicMessage;
 
     use super::*;
     use crate::json::{PACKAGE, pool};
+    use crate::method::methods;
 
     fn id<M: Message>(name: &str, message: &M) -> Option<u64> {
         let descriptor = pool().get_message_by_name(&format!("{PACKAGE}.{name}")).expect("known message type");
@@ -187,6 +209,24 @@ mod tests {
         let error = read(descriptor, Bytes::from_static(&[0xff]), &Budget::default()).await.expect_err("not a message");
         assert_eq!(error.status(), StatusCode::INTERNAL_SERVER_ERROR);
         assert_eq!(error.to_json()["reason"], "INTERNAL");
+    }
+
+    #[test]
+    fn the_rejection_of_every_single_result_is_found() {
+        for method in methods() {
+            let has_result = method.descriptor.output().get_field_by_name("result").is_some();
+            let is_expected = has_result && !method.reads() && method.descriptor.name() != "Preview";
+            assert_eq!(method.executes_with_one_result(), is_expected, "{}", method.path());
+        }
+        for method in methods().filter(Method::executes_with_one_result) {
+            for (result, expected) in [(r#"{"duplicate":true}"#, false), (r#"{"rejection":1}"#, true), ("null", false)]
+            {
+                let text = format!(r#"{{"result":{result}}}"#);
+                let mut json = serde_json::Deserializer::from_str(&text);
+                let response = DynamicMessage::deserialize(method.descriptor.output(), &mut json).expect("a response");
+                assert_eq!(is_rejection(&response.encode_to_vec()), Ok(expected), "{}: {text}", method.path());
+            }
+        }
     }
 
     #[test]

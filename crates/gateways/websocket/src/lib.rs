@@ -101,8 +101,7 @@ impl Gateway {
     }
 }
 
-/// Returns the client id of a connection's sessions. It is in the URL, because a browser cannot set headers, and older
-/// nodes refuse a message with an unknown member.
+/// Returns the client id of a connection's sessions. It is in the URL, because a browser cannot set headers.
 fn client_id(handshake: &Request<Incoming>) -> Option<HeaderValue> {
     let id = handshake.uri().query()?.split('&').find_map(|parameter| parameter.strip_prefix("clientId="))?;
     id.try_into().ok()

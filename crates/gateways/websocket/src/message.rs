@@ -3,7 +3,7 @@
 use std::io::Write as _;
 
 use counterfoil_http::{HttpError, shortened};
-use counterfoil_proto::{api_level, fine_prices};
+use counterfoil_proto::api_level;
 use hyper::header::{AUTHORIZATION, HeaderMap, HeaderValue};
 use serde::Deserialize;
 use serde_json::value::RawValue;
@@ -57,8 +57,9 @@ struct Credentials {
     token: Option<Option<String>>,
     ledger_id: Option<String>,
     cluster_id: Option<String>,
-    #[serde(default)]
-    fine_prices: bool,
+    /// The clients send this declaration, which has no effect.
+    #[serde(default, rename = "finePrices")]
+    _fine_prices: bool,
     api_level: Option<u32>,
 }
 
@@ -107,10 +108,10 @@ fn credentials(params: &str) -> Option<HeaderMap> {
     if params.len() > CREDENTIALS_BYTES_MAX || !params.starts_with('{') {
         return None;
     }
-    let Credentials { token, ledger_id, cluster_id, fine_prices, api_level } = serde_json::from_str(params).ok()?;
+    let Credentials { token, ledger_id, cluster_id, api_level, .. } = serde_json::from_str(params).ok()?;
     let mut metadata = HeaderMap::new();
     if let Some(token) = token {
-        // Null is a header without a token. The services refuse it if `server.strict_authorization` is set.
+        // Null is a header without a token. The services refuse it, instead of using the client certificate.
         let header = token.map_or_else(|| "null".to_owned(), |token| format!("Bearer {token}"));
         let mut value = HeaderValue::try_from(header).ok()?;
         value.set_sensitive(true);
@@ -121,9 +122,6 @@ fn credentials(params: &str) -> Option<HeaderMap> {
     }
     if let Some(cluster_id) = cluster_id {
         metadata.insert(CLUSTER_METADATA, cluster_id.try_into().ok()?);
-    }
-    if fine_prices {
-        metadata.insert(fine_prices::METADATA, HeaderValue::from_static(fine_prices::DECLARED));
     }
     if let Some(level) = api_level {
         metadata.insert(api_level::METADATA, level.into());
@@ -136,8 +134,8 @@ pub fn result(id: u64, json: &[u8]) -> Vec<u8> {
     [format!(r#"{{"id":{id},"result":"#).as_bytes(), json, b"}"].concat()
 }
 
-/// Formats the response to `GetCaller`. A ledger id consists of hexadecimal digits. Clients need `acceptsTimeline`
-/// during an upgrade, because a node of version 0.2.0 closes the connection if a message has a `timeline`.
+/// Formats the response to `GetCaller`. A ledger id consists of hexadecimal digits. Without `acceptsTimeline`, the
+/// TypeScript client of version 0.4.0 would resume a stream without its timeline, and so miss a restore.
 pub fn caller(id: u64, ledger_id: Option<&str>, json: &[u8]) -> Vec<u8> {
     let ledger_id = ledger_id.map(|it| format!(r#""ledgerId":"{it}","#)).unwrap_or_default();
     [format!(r#"{{"id":{id},{ledger_id}"acceptsTimeline":true,"result":"#).as_bytes(), json, b"}"].concat()
@@ -204,6 +202,7 @@ mod tests {
             r#"{"id":1,"cancel":false}"#,
             r#"{"id":1,"cancel":true,"params":{}}"#,
             r#"{"id":-1,"cancel":true}"#,
+            r#"{"id":1.0,"cancel":true}"#,
             r#"{"id":9007199254740992,"cancel":true}"#,
             r#"{"id":1,"cancel":true,"timeline":"a"}"#,
             r#"{"id":1,"method":"A/B","timeline":"\n"}"#,

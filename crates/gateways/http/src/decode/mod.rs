@@ -19,9 +19,9 @@ mod tests;
 use std::borrow::Cow;
 use std::fmt;
 
-use counterfoil_proto::api_level::Change;
 use counterfoil_proto::convert::request::consistency;
 use counterfoil_proto::gateway::{CODE_PREFIX, Symbol};
+use counterfoil_proto::schema::{self, Meaning};
 use counterfoil_proto::v1 as pb;
 use prost::Message as _;
 use prost::encoding as wire;
@@ -56,7 +56,6 @@ fn object(descriptor: &MessageDescriptor, json: &RawValue, symbols: &mut Symbols
         Vec::with_capacity(MEMBERS_TYPICAL),
         Vec::with_capacity(MEMBERS_TYPICAL),
     );
-    let has_presence = symbols.api_level.has(Change::FieldPresence);
     for (Text(name), json) in members {
         let unknown = || malformed(&format!("unknown field '{}'", shortened(&name)));
         let member = Member::find(descriptor, &name).ok_or_else(unknown)?;
@@ -66,8 +65,9 @@ fn object(descriptor: &MessageDescriptor, json: &RawValue, symbols: &mut Symbols
         }
         seen.push((field.number(), is_key));
         if json.get() == "null" {
-            if has_presence {
-                presence::check_null(field).map_err(|error| error.within(member.name()))?;
+            // JavaScript writes a failed calculation as null, so it must not count as an omitted amount.
+            if schema::is_all_if_omitted(field) {
+                set.push(member);
             }
             continue;
         }
@@ -92,9 +92,7 @@ fn object(descriptor: &MessageDescriptor, json: &RawValue, symbols: &mut Symbols
         }
         set.push(member);
     }
-    if has_presence {
-        presence::complete(descriptor, &set, &mut symbols.cleared, &mut message);
-    }
+    presence::complete(descriptor, &set, &mut symbols.cleared, &mut message);
     if descriptor.name() == "Consistency" {
         let level = pb::Consistency::decode(message.as_slice()).ok();
         symbols.consistency = consistency(level.as_ref()).ok();
@@ -144,9 +142,7 @@ fn integer<T: TryFrom<i128>>(field: &FieldDescriptor, json: &RawValue, symbols: 
         let Text(text) = parse(json, "an integer")?;
         match number::from_quoted(&text) {
             Some(number) => {
-                if symbols.api_level.has(Change::AmbiguousIdsRefused) {
-                    check_quoted_id(field, &text, symbols)?;
-                }
+                check_quoted_id(field, &text, symbols)?;
                 number
             }
             None => match Notation::of(field).filter(|_| !text.is_empty()) {
@@ -154,13 +150,21 @@ fn integer<T: TryFrom<i128>>(field: &FieldDescriptor, json: &RawValue, symbols: 
                 Some(Notation::MarketSymbol) => symbols.id(Symbol::Market(text.into_owned()))?.into(),
                 Some(Notation::AssetCode) => symbols.id(Symbol::Asset(text.into_owned()))?.into(),
                 Some(Notation::AccountName) => symbols.account(&text.into_owned())?.into(),
-                None => return Err(unexpected(json, "an integer in decimal digits")),
+                None => return Err(not_an_integer(field, json)),
             },
         }
     } else {
-        number::from_literal(json.get()).ok_or_else(|| unexpected(json, "an integer"))?
+        number::from_digits(json.get()).ok_or_else(|| not_an_integer(field, json))?
     };
     T::try_from(number).map_err(|_| malformed(&format!("{} is out of range", shortened(json.get()))))
+}
+
+fn not_an_integer(field: &FieldDescriptor, json: &RawValue) -> HttpError {
+    let hint = match Meaning::of(field) {
+        Some(Meaning::Amount(_) | Meaning::Price(_)) => ", in the smallest unit: 24.00 USD is 2400",
+        _ => "",
+    };
+    unexpected(json, &format!("an integer without a point or an exponent{hint}"))
 }
 
 /// Refuses the quoted id of a market or an asset if that text is the symbol or code of another one.
@@ -182,8 +186,7 @@ fn enum_number(descriptor: &EnumDescriptor, json: &RawValue) -> Result<i32, Http
     // The zero value is PREFIX_UNSPECIFIED.
     let zero = descriptor.default_value();
     let prefix = zero.name().strip_suffix("UNSPECIFIED").unwrap_or_default();
-    let literal = Some(json.get()).filter(|text| !text.starts_with('"'));
-    let number = literal.and_then(number::from_literal).and_then(|number| i32::try_from(number).ok());
+    let number = number::from_digits(json.get()).and_then(|number| i32::try_from(number).ok());
     let by_name = || {
         let Text(name) = serde_json::from_str(json.get()).ok()?;
         descriptor.get_value_by_name(&[prefix, &name].concat()).or_else(|| descriptor.get_value_by_name(&name))

@@ -7,34 +7,16 @@ const NANOS_PER_SECOND: u32 = 1_000_000_000;
 const FRACTION_DIGITS_MAX: usize = 9;
 
 /// Parses a quoted integer: decimal digits with an optional sign. Refuses negative zero, which is usually a rounded
-/// negative amount, because zero can mean "the whole amount".
+/// negative amount.
 pub fn from_quoted(text: &str) -> Option<i128> {
     from_digits(text).filter(|number| *number != 0 || !text.starts_with('-'))
 }
 
-/// Parses decimal digits with an optional sign.
-fn from_digits(text: &str) -> Option<i128> {
+/// Parses decimal digits with an optional sign. `24.00` is not an integer: its sender means dollars, not cents.
+pub fn from_digits(text: &str) -> Option<i128> {
     let digits = text.strip_prefix(['-', '+']).unwrap_or(text);
     let is_number = !digits.is_empty() && digits.bytes().all(|digit| digit.is_ascii_digit());
     is_number.then(|| text.parse().unwrap_or(if text.starts_with('-') { i128::MIN } else { i128::MAX }))
-}
-
-/// Parses a JSON value that is a whole number, such as `15`, `15.0` or `1.5e1`.
-pub fn from_literal(json: &str) -> Option<i128> {
-    if let Some(number) = from_digits(json) {
-        return Some(number);
-    }
-    let (mantissa, exponent) = json.split_once(['e', 'E']).unwrap_or((json, "0"));
-    let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
-    let digits = format!("{whole}{fraction}");
-    if from_digits(&digits)? == 0 {
-        return Some(0);
-    }
-    let significant = digits.trim_end_matches('0');
-    let shift = (digits.len() - significant.len()) as i128 - fraction.len() as i128;
-    let exponent = from_digits(exponent)?.saturating_add(shift);
-    let scale = || 10_i128.saturating_pow(u32::try_from(exponent).unwrap_or(u32::MAX));
-    from_digits(significant).filter(|_| exponent >= 0).map(|number| number.saturating_mul(scale()))
 }
 
 /// Parses an RFC 3339 time into nanoseconds since the Unix epoch. The error describes the expected input.

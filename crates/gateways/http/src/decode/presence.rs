@@ -1,7 +1,8 @@
-//! Field presence. JSON distinguishes a zero from an omitted field, and protobuf does not, so from API level 5 this module
-//! states the difference in the fields `clear` and `full_amount`.
+//! Field presence. JSON distinguishes a zero from an omitted field, and protobuf does not, so this module states the
+//! difference in the fields `clear` and `full_amount`.
+//!
+//! An amount of 0 or null is passed on without `full_amount`. The services refuse it, unless it is a retry.
 
-use counterfoil_proto::api_level::Change;
 use counterfoil_proto::schema;
 use prost::encoding as wire;
 use prost_reflect::{FieldDescriptor, Kind, MessageDescriptor};
@@ -9,30 +10,16 @@ use prost_reflect::{FieldDescriptor, Kind, MessageDescriptor};
 use super::{Member, Symbols, malformed};
 use crate::error::HttpError;
 
-/// Refuses `null` for an amount that may be omitted for everything. JavaScript writes a failed calculation that way.
-pub(super) fn check_null(field: &FieldDescriptor) -> Result<(), HttpError> {
-    if schema::is_all_if_omitted(field) {
-        return Err(malformed("must be a number, not null: omit it for the full amount"));
-    }
-    Ok(())
-}
-
-/// Refuses a zero that would mean something else, and notes a setting that is zero or empty.
+/// Notes a setting that is zero or empty, and refuses a zero that would mean something else.
 pub(super) fn note_zero(field: &FieldDescriptor, symbols: &mut Symbols) -> Result<(), HttpError> {
-    if !symbols.api_level.has(Change::FieldPresence) {
-        symbols.has_zero_for_all |= schema::is_all_if_omitted(field);
+    if field.supports_presence() || !schema::is_kept_if_omitted(field) {
         return Ok(());
     }
-    if field.supports_presence() || !schema::is_kept_if_omitted(field) && !schema::is_all_if_omitted(field) {
-        return Ok(());
+    if schema::zero_means(field).is_some() {
+        return Err(malformed("must be at least 1: omit it to keep the value").with_reason("OUT_OF_RANGE"));
     }
-    if schema::zero_means(field).is_none() {
-        symbols.cleared.push(field.name().to_owned());
-        return Ok(());
-    }
-    let remedy =
-        if schema::is_all_if_omitted(field) { "omit it for the full amount" } else { "omit it to keep the value" };
-    Err(malformed(&format!("must be at least 1: {remedy}")).with_reason("OUT_OF_RANGE"))
+    symbols.cleared.push(field.name().to_owned());
+    Ok(())
 }
 
 /// Appends `full_amount` or `clear` to an encoded message that has such a field. `given` has the members of its object.

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use counterfoil_proto::api_level::ApiLevel;
 use counterfoil_proto::convert::accounting::new_account_name;
 use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::gateway::Symbol;
@@ -28,12 +27,8 @@ pub struct Symbols {
     pub(crate) has_ticket: bool,
     /// The consistency level of the current request, if it specifies a valid one.
     pub(crate) consistency: Option<Consistency>,
-    /// The caller's API level, which decides what quoted digits and zeros mean.
-    pub(crate) api_level: ApiLevel,
     /// The settings that the current command gives as zero or false.
     pub(crate) cleared: Vec<String>,
-    /// Whether the request gives 0 for an amount, and its API level takes that for the full amount.
-    pub(crate) has_zero_for_all: bool,
 }
 
 impl Symbols {

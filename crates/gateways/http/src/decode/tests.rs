@@ -70,7 +70,7 @@ fn request_fields() -> Vec<FieldDescriptor> {
 #[test]
 fn order_parses_with_either_field_names_and_short_forms() {
     let text = r#"{ "id": "1f", "linked": null, "newOrder": { "accountId": 7, "market_id": "AAPL/USD", "side": "SELL",
-        "quantity": "10", "limitPrice": 1.8723e4, "timeInForce": 1, "expiresAt": "2026-12-26T10:30:00.5+01:00" } }"#;
+        "quantity": "10", "limitPrice": 18723, "timeInForce": 1, "expiresAt": "2026-12-26T10:30:00.5+01:00" } }"#;
     let command: pb::Command = read_as("Command", text).expect("valid JSON");
     assert_eq!(command.id.as_ref(), 0x1f_u128.to_be_bytes());
     let Some(pb::command::Body::NewOrder(order)) = command.body else { panic!("not an order") };
@@ -168,21 +168,39 @@ fn numbers_are_read_exactly_or_rejected() {
     let mut random = Rng::new(0x53);
     for _ in 0..500 {
         let number = (random.next() >> random.below(64)).max(1);
-        let digits = number.to_string();
-        let (whole, fraction) = digits.split_at(1 + random.below(digits.len() as u64) as usize);
-        let scientific = format!("{whole}.{fraction}0e{}", fraction.len());
-        for literal in [format!("\"{number}\""), format!("{number}.0"), format!("{number}00E-2"), scientific, digits] {
+        for literal in [format!("\"{number}\""), number.to_string()] {
             assert_eq!(read_amount(&literal), Some(number), "{literal}");
         }
-        let tiny = format!("{number}.{}1", "0".repeat(random.below(60) as usize));
         let wrapped = (u128::from(number) + (1 << 64)).to_string();
-        for literal in [tiny, wrapped, format!("{number}e-400"), format!("{number}e99999999999"), format!("-{number}")]
-        {
+        for literal in [wrapped, "9".repeat(50), format!("-{number}")] {
             assert_eq!(read_amount(&literal), None, "{literal}");
         }
     }
-    assert_eq!(["0.0", "-0", "0e999"].map(read_amount), [Some(0); 3]);
     assert_eq!(["18446744073709551616", "true", "false", "\"\"", "\"1.5\"", "[1]"].map(read_amount), [None; 6]);
+}
+
+#[test]
+fn no_integer_has_a_point_or_an_exponent() {
+    let is_integer =
+        |field: &FieldDescriptor| !matches!(field.kind(), Kind::Message(_) | Kind::Bool | Kind::String | Kind::Bytes);
+    for field in request_fields().into_iter().filter(is_integer) {
+        for number in ["1.00", "1.0", "0.0", "1e0", "10E-1", r#""1.00""#, r#""1e0""#] {
+            let value = if field.is_list() { format!("[{number}]") } else { number.to_owned() };
+            let text = format!(r#"{{"{}":{value}}}"#, field.json_name());
+            assert!(decode(field.parent_message(), &text).is_err(), "{}: {text}", field.full_name());
+        }
+    }
+    let error = read_as::<pb::Transfer>("Transfer", r#"{"amount":24.00}"#).expect_err("an amount with a point");
+    assert!(error.message().ends_with("24.00 USD is 2400"), "{}", error.message());
+}
+
+#[test]
+fn only_an_omitted_amount_is_the_full_amount() {
+    for (text, is_full) in [("{}", true), (r#"{"amount":null}"#, false), (r#"{"amount":0}"#, false)] {
+        let refund: pb::RefundTransferRequest = read_as("RefundTransferRequest", text).expect(text);
+        let post: pb::PostPending = read_as("PostPending", text).expect(text);
+        assert_eq!([refund.full_amount, post.full_amount], [is_full; 2], "{text}");
+    }
 }
 
 #[test]

@@ -1,0 +1,92 @@
+//! What a request means if it declares nothing, and the HTTP status of a rejection.
+
+use hyper::StatusCode;
+use serde_json::{Value, json};
+
+use super::client::HttpClient;
+use crate::api::node::{ANN, BOB, FUNDS, ISSUER, USD, set_up};
+
+const EXECUTE: &str = "/v1/CommandService/Execute";
+const REFUND: &str = "/v1/OperationService/RefundTransfer";
+
+async fn post(web: &HttpClient, path: &str, request: Value) -> (StatusCode, Value) {
+    web.post(0, path, &request.to_string()).await
+}
+
+fn payment(key: &str, amount: u64, pending: bool) -> Value {
+    let transfer =
+        json!({ "debitAccountId": ANN, "creditAccountId": BOB, "assetId": USD, "amount": amount, "pending": pending });
+    json!({ "key": key, "transfer": transfer })
+}
+
+async fn anns_dollars(web: &HttpClient) -> Value {
+    web.get(0, &format!("/v1/QueryService/GetAccount?accountId={ANN}")).await.1["balances"][0]["posted"].clone()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_an_omitted_amount_moves_the_full_amount() {
+    let (cluster, web) = HttpClient::start(1).await;
+    set_up(cluster.only()).await;
+    post(&web, EXECUTE, json!({ "command": payment("order", 64, false) })).await;
+    post(&web, EXECUTE, json!({ "command": payment("hold", 7, true) })).await;
+    for amount in [Value::Null, json!(0), json!("0")] {
+        let capture = json!({ "key": "capture", "postPending": { "transferKey": "hold", "amount": amount } });
+        let refund = json!({ "key": "refund", "transferKey": "order", "amount": amount });
+        for (path, request) in [(EXECUTE, json!({ "command": capture })), (REFUND, refund)] {
+            let (status, error) = post(&web, path, request).await;
+            assert_eq!(status, StatusCode::BAD_REQUEST, "{amount}: {error}");
+            assert!(error["path"].as_str().is_some_and(|path| path.ends_with("amount")), "{error}");
+        }
+    }
+    assert_eq!(anns_dollars(&web).await, (FUNDS - 64).to_string());
+    post(&web, EXECUTE, json!({ "command": { "key": "capture", "postPending": { "transferKey": "hold" } } })).await;
+    post(&web, REFUND, json!({ "key": "refund", "transferKey": "order" })).await;
+    assert_eq!(anns_dollars(&web).await, (FUNDS - 7).to_string());
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_rejected_command_has_an_error_status_and_its_result() {
+    let (cluster, web) = HttpClient::start(1).await;
+    set_up(cluster.only()).await;
+    assert_eq!(post(&web, EXECUTE, json!({ "command": payment("small", 5, false) })).await.0, StatusCode::OK);
+    let large = payment("large", FUNDS + 1, false);
+    for (path, request, rejection) in [
+        (EXECUTE, json!({ "command": large }), "REJECTION_INSUFFICIENT_AVAILABLE"),
+        (EXECUTE, json!({ "command": large }), "REJECTION_INSUFFICIENT_AVAILABLE"),
+        (EXECUTE, json!({ "command": payment("small", 6, false) }), "REJECTION_ID_REUSED"),
+        (REFUND, json!({ "key": "refund", "transferKey": "small", "amount": 6 }), "REJECTION_REVERSAL_ABOVE_TRANSFER"),
+    ] {
+        let (status, response) = post(&web, path, request).await;
+        assert_eq!((status.as_u16(), &response["result"]["rejection"]), (422, &json!(rejection)), "{response}");
+    }
+    // These requests succeed, whatever the results that they report.
+    for (path, request) in [
+        ("/v1/CommandService/Submit", json!({ "commands": [large] })),
+        ("/v1/CommandService/Preview", json!({ "command": large })),
+        ("/v1/QueryService/GetCommandResult", json!({ "scope": "TRANSFER", "key": "large" })),
+    ] {
+        let (status, response) = post(&web, path, request).await;
+        assert!(
+            status == StatusCode::OK && response.to_string().contains("INSUFFICIENT_AVAILABLE"),
+            "{path}: {response}"
+        );
+    }
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_list_has_the_markets_with_fine_prices_whatever_the_caller_declares() {
+    let (cluster, web) = HttpClient::start(1).await;
+    set_up(cluster.only()).await;
+    let market = json!({ "symbol": "FINE", "baseAssetId": "AAPL", "quoteAssetId": "USD", "priceDecimals": 2,
+        "feeAccountId": ISSUER });
+    let (status, response) = post(&web, EXECUTE, json!({ "command": { "key": "fine", "createMarket": market } })).await;
+    assert_eq!(status, StatusCode::OK, "{response}");
+    for query in ["", "?apiLevel=5&finePrices=1"] {
+        let (_, list) = web.get(0, &format!("/v1/QueryService/ListMarkets{query}")).await;
+        assert_eq!(list["markets"][1]["priceDecimals"], 2, "{list}");
+    }
+    assert_eq!(web.get(0, "/v1/QueryService/ListMarkets?apiLevel=4").await.0, StatusCode::BAD_REQUEST);
+    cluster.stop().await;
+}
