@@ -188,6 +188,35 @@ async fn statements_and_reports_follow_their_filters() {
     cluster.stop().await;
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn an_income_statement_guesses_no_closing_entry_and_omits_no_account() {
+    let (cluster, web) = HttpClient::start(1).await;
+    let node = cluster.only();
+    set_up(node).await;
+    let pay = |debit, credit, amount, date| command(Body::Transaction(payment(debit, credit, amount, "", date)));
+    for command in [
+        open(BANK, "bank", AccountType::Asset),
+        open(501, "sales", AccountType::Revenue),
+        open(502, "owner", AccountType::Equity),
+        open(503, "workshops", AccountType::Unspecified),
+        // The correction of a loan that was booked as revenue looks like a closing entry.
+        pay("bank", "sales", 800_000, "2020-02-01"),
+        pay("sales", "owner", 800_000, "2020-02-08"),
+        pay("bank", "sales", 12_000, "2020-05-01"),
+    ] {
+        node.accept(command).await;
+    }
+    let filter = "report=income-statement&from=2020-01-01&through=2020-12-31";
+    shows(&web, &format!("/reports?{filter}"), &["Net income 120.00 USD"]).await;
+
+    node.accept(pay("bank", "workshops", 240_000, "2020-06-01")).await;
+    let html = shows(&web, &format!("/reports?{filter}"), &["workshops"]).await;
+    assert!(!html.contains("Net income"), "{html}");
+    let (status, error) = get(&web, &format!("/reports.csv?{filter}")).await;
+    assert!(status.is_client_error() && error.contains("workshops"), "{status}: {error}");
+    cluster.stop().await;
+}
+
 /// Follows a list's next-page links, which contain `field`, and returns the pages.
 async fn all_pages(web: &HttpClient, first: &str, field: &str) -> Vec<String> {
     let (mut pages, mut next) = (Vec::new(), Some(first.to_owned()));

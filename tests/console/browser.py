@@ -210,7 +210,7 @@ def check_access_control(cluster: Cluster, tabs: Tabs, pictures: Pictures) -> No
 
     cluster.ctl("access", "grant", "planners", "planner", "--plant", "WORKS")
     cluster.ctl("access", "grant", "bob", "planner", "--same-as", "planners")
-    cluster.ctl("access", "token", "bob", "--expires-in", "30")
+    cluster.ctl("access", "token", "bob", "--expires-in", "30d")
     cluster.ctl("access", "suspend", "bob")
     tabs.visit(page, f"{url}/principals")
     shows(page, ["trader on market AAPL/USD", "planner on plant WORKS", "bob Suspended", "planners (planner)", "expires 20"])

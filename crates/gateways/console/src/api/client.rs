@@ -124,7 +124,7 @@ impl Source for ApiClient {
     }
 }
 
-/// Returns `None` if the data is not found, not permitted or not provided by this node.
+/// Returns `None` if the data is not found, not permitted or not configured.
 ///
 /// # Errors
 /// Passes on any other error.
@@ -137,5 +137,5 @@ pub fn optional<T>(response: Result<T, ClientError>) -> Result<Option<T>, Status
 
 /// Returns whether an error code means that there is nothing to display.
 fn means_no_data(code: Code) -> bool {
-    matches!(code, Code::NotFound | Code::PermissionDenied | Code::FailedPrecondition | Code::Unimplemented)
+    matches!(code, Code::NotFound | Code::PermissionDenied | Code::FailedPrecondition)
 }

@@ -9,7 +9,7 @@ use counterfoil_client::Transport;
 use counterfoil_http::Api;
 use counterfoil_proto::PassThroughCodec;
 use counterfoil_proto::rpc::Rpc;
-use counterfoil_proto::{fine_prices, v1 as pb};
+use counterfoil_proto::v1 as pb;
 use futures::future::BoxFuture;
 use pb::event_service_client::EventServiceClient;
 use tokio::runtime::Handle;
@@ -60,7 +60,6 @@ impl UserTransport {
         if let Some(token) = &self.token {
             request.metadata_mut().insert("authorization", token.clone());
         }
-        request.metadata_mut().insert(fine_prices::METADATA, MetadataValue::from_static(fine_prices::DECLARED));
         request
     }
 

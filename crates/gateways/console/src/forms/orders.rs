@@ -172,8 +172,7 @@ pub async fn amend(client: &ApiClient, form: &Query) -> Result<OrderCommand, Pag
     fill_typed(client, &mut previous, OLD_STOP, form).await?;
     let pb::AmendOrder { account_id, quantity, limit_price, stop_price, .. } = amendment;
     let moves_stop = stop_price != 0 && stop_price != previous.stop_price;
-    // Use `AmendOrder` only if the stop price changes. Otherwise use `ReplaceOrder`, which also works below feature
-    // level 3 and after the stop has triggered.
+    // The form repeats the old stop price, which the ledger would refuse once the stop has triggered.
     let command = if moves_stop {
         Command::AmendOrder(amendment)
     } else {

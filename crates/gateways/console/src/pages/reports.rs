@@ -84,12 +84,6 @@ pub async fn page(client: &ApiClient, query: &Query) -> Result<Page, PageError> 
                 strong { (assets.amount(net.asset_id, net.debit + net.credit)) " " (assets.code(net.asset_id)) }
             }
         }
-        @for event in &report.inferred_closing_entries {
-            p {
-                "The entry at event " (*event) " is omitted because it looks like a closing entry, but it has no mark. "
-                "Mark it with " code { "ctl period mark-closing" } " or " code { "ctl period mark-ordinary" } "."
-            }
-        }
         (next_page(query, "/reports", "page", &report.next_page_token, "Next page"))
         p { a href=(query.with("/reports.csv", "page", "")) download { "Download the whole report as CSV" } }
         p { a href=(query.with("/transactions", "page", "")) { "Transactions by effective date" } }

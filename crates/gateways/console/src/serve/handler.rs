@@ -184,7 +184,6 @@ impl Console {
         let client = ApiClient::new(transport, query.number("after").unwrap_or(0), self.names.clone());
         let token = self.token(request);
         let has_token = token.is_some();
-        let has_plain_token = has_token && token.as_deref().and_then(sign_in::session_of).is_none();
         let client = match token {
             Some(token) => client.with_token(&token),
             None => client,
@@ -194,7 +193,6 @@ impl Console {
             query,
             client,
             has_token,
-            has_plain_token,
             has_provider: self.sign_on.is_some(),
             demo_accounts: self.demo_accounts.clone(),
         }

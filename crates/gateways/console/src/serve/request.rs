@@ -1,6 +1,5 @@
 //! A request and its user.
 
-use counterfoil_proto::keys::SESSIONS_SINCE;
 use counterfoil_proto::v1 as pb;
 use tonic::Status;
 
@@ -15,8 +14,6 @@ pub struct PageRequest {
     pub query: Query,
     pub client: ApiClient,
     pub has_token: bool,
-    /// Whether the cookie holds a token that is not a session, as it does below [`SESSIONS_SINCE`].
-    pub has_plain_token: bool,
     /// Whether the node has an identity provider.
     pub has_provider: bool,
     /// See [`Viewer::demo_accounts`].
@@ -26,7 +23,7 @@ pub struct PageRequest {
 impl PageRequest {
     /// Returns the same request with a token that is about to open a session.
     pub fn with_token(&self, token: &str) -> Self {
-        Self { client: self.client.clone().with_token(token), has_plain_token: false, ..self.clone() }
+        Self { client: self.client.clone().with_token(token), ..self.clone() }
     }
 
     /// Fetches the user's identity and the node's status.
@@ -40,9 +37,6 @@ impl PageRequest {
             return Err(Status::unauthenticated("Sign in to view this page."));
         }
         let status = self.client.call(pb::GetStatusRequest {}).await?;
-        if self.has_plain_token && status.feature_level >= SESSIONS_SINCE {
-            return Err(Status::unauthenticated("The cluster was upgraded. Sign in again."));
-        }
         Ok(Viewer { status, caller, has_token: self.has_token, demo_accounts: self.demo_accounts.clone() })
     }
 }

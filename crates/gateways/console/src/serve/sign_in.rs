@@ -1,15 +1,14 @@
 //! Sign-in, used when access control is enabled. A user with a client certificate needs no token.
 //!
 //! Signing in opens a *session*: a short-lived token in the ledger, which ends with the user's token. The cookie holds
-//! only the session, so signing out ends it on every node, and the audit trail records both. Below feature level 4 the
-//! ledger has no sessions, and the cookie holds the user's token.
+//! only the session, so signing out ends it on every node, and the audit trail records both.
 
 use bytes::Bytes;
 use counterfoil_client::id_to_bytes;
 use counterfoil_client::tokens::{self, NewToken};
 use counterfoil_http::Body;
 use counterfoil_machine as machine;
-use counterfoil_proto::keys::{SESSIONS_SINCE, TOKEN_PREFIX, is_session_id, session_id};
+use counterfoil_proto::keys::{TOKEN_PREFIX, is_session_id, session_id};
 use counterfoil_proto::v1 as pb;
 use hyper::header::{COOKIE, HeaderMap, HeaderValue, SET_COOKIE};
 use hyper::{Response, StatusCode};
@@ -38,9 +37,10 @@ const COOKIE_ATTRIBUTES: &str = "Path=/; Secure; HttpOnly; SameSite=Strict";
 /// The maximum length of a token, in bytes.
 const TOKEN_BYTES_MAX: usize = 512;
 
-/// Extracts the token from a request's cookies.
+/// Extracts the session's token from a request's cookies. Any other value becomes a token that the API denies.
 pub fn token(headers: &HeaderMap) -> Option<String> {
-    Some(or_invalid(cookie(headers, TOKEN_COOKIE)?).to_owned())
+    let token = or_invalid(cookie(headers, TOKEN_COOKIE)?);
+    Some(if session_of(token).is_some() { token } else { TOKEN_PREFIX }.to_owned())
 }
 
 /// Returns the value of a cookie. HTTP/2 may send each cookie in a header of its own.
@@ -50,8 +50,7 @@ pub fn cookie<'a>(headers: &'a HeaderMap, wanted: &str) -> Option<&'a str> {
     pairs.find(|(name, value)| *name == wanted && !value.is_empty()).map(|(_, value)| value)
 }
 
-/// Replaces a malformed token with one that the API denies and audits. The API could ignore the original, and use the
-/// client certificate instead. The original may also be a password.
+/// Replaces a malformed token with one that the API denies and audits. The original may be a password.
 fn or_invalid(token: &str) -> &str {
     if is_token(token) && token.starts_with(TOKEN_PREFIX) { token } else { TOKEN_PREFIX }
 }
@@ -131,9 +130,6 @@ async fn open_session(address: &PageRequest, given: &str) -> Result<String, Stat
     let given = or_invalid(given);
     let signed_in = address.with_token(given);
     let viewer = signed_in.viewer().await?;
-    if viewer.status.feature_level < SESSIONS_SINCE {
-        return Ok(given.to_owned());
-    }
     let parent = tokens::id_of(given).filter(|id| !is_session_id(*id));
     let parent = parent.ok_or_else(|| Status::unauthenticated("This is a session, not a token."))?;
     add_session(&signed_in, viewer.caller.principal, id_to_bytes(parent)).await
@@ -165,7 +161,7 @@ pub fn local_path(to: &str) -> &str {
 }
 
 /// Returns a token's id, if the token is a session.
-pub fn session_of(token: &str) -> Option<Bytes> {
+fn session_of(token: &str) -> Option<Bytes> {
     tokens::id_of(token).filter(|id| is_session_id(*id)).map(id_to_bytes)
 }
 
@@ -218,7 +214,10 @@ mod tests {
     #[test]
     fn the_token_is_found_among_cookies() {
         let found = |text: &str| token(&HeaderMap::from_iter([(COOKIE, HeaderValue::from_str(text).expect("valid"))]));
-        assert_eq!(found("a=b; __Host-counterfoil-token=cf_1a.B-; c=d").as_deref(), Some("cf_1a.B-"));
+        let session = NewToken::generate_with_id(session_id(7), "ann".to_owned(), 0).text;
+        assert_eq!(found(&format!("a=b; __Host-counterfoil-token={session}; c=d")), Some(session));
+        let token = NewToken::generate_with_id(counterfoil_client::random_id(), "ann".to_owned(), 0).text;
+        assert_eq!(found(&format!("__Host-counterfoil-token={token}")).as_deref(), Some(TOKEN_PREFIX));
         assert_eq!((found("a=b"), found("__Host-counterfoil-token=")), (None, None));
         assert_eq!(found("__Host-counterfoil-token=\"x y\"").as_deref(), Some(TOKEN_PREFIX));
     }

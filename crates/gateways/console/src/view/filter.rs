@@ -91,14 +91,16 @@ pub fn asset_input(query: &Query) -> Html {
     }
 }
 
-/// Renders the error about an invalid filter value (`INVALID_ARGUMENT` or `NOT_FOUND`), so that the page can show it
-/// below the form.
+/// Renders an error that another filter can avoid, so that the page can show it below the form: an invalid value, or a
+/// selection that has no result, such as an income statement over an account without a type.
 ///
 /// # Errors
 /// Returns `status` if it is any other error.
 pub fn problem(status: Status) -> Result<Html, Status> {
     match status.code() {
-        Code::InvalidArgument | Code::NotFound => Ok(html! { p.alert { (status.message()) } }),
+        Code::InvalidArgument | Code::NotFound | Code::FailedPrecondition => {
+            Ok(html! { p.alert { (status.message()) } })
+        }
         _ => Err(status),
     }
 }

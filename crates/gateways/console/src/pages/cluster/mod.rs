@@ -104,7 +104,7 @@ fn disk_free(status: &pb::GetStatusResponse) -> Option<u64> {
     status.load.as_ref()?.disk_free_bytes
 }
 
-/// Returns the commit from which a node was built. Older nodes do not report one.
+/// Returns the commit from which a node was built, if the build recorded one.
 fn commit(status: &pb::GetStatusResponse) -> Option<&str> {
     Some(status.commit.as_str()).filter(|commit| !commit.is_empty())
 }

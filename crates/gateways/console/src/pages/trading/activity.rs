@@ -30,14 +30,7 @@ impl Screen<'_> {
                 at_time: 0,
                 consistency: self.client.read_consistency(),
             };
-            let positions = match self.client.call_optional(request).await? {
-                Some(response) => response.positions,
-                // A cluster below feature level 4 has positions only by market.
-                None => {
-                    let request = pb::ListPositionsRequest { by_asset: false, ..request };
-                    self.client.call_optional(request).await?.unwrap_or_default().positions
-                }
-            };
+            let positions = self.client.call_optional(request).await?.unwrap_or_default().positions;
             let held = positions.first().copied().unwrap_or_default();
             // Another market can give the asset's mark and currency.
             let marking = match held.market_id {

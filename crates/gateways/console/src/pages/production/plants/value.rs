@@ -23,23 +23,19 @@ pub struct PlantValue {
 }
 
 impl PlantValue {
-    /// Fetches the values. Returns `None` if that fails, or below feature level 3, where each refresh of the page would
-    /// replay the plant's history.
+    /// Fetches the values. Returns `None` if that fails.
     pub async fn fetch(client: &ApiClient, plant_id: u32) -> Option<Self> {
         // Request a period that begins in the future. The response then has only the current values, which the node has
         // in memory.
-        let request = |moving_average, size| pb::ListStockValueRequest {
+        let request = pb::ListStockValueRequest {
             plant_id,
             from_time: u64::MAX,
-            moving_average,
-            page: Some(pb::Page { size, ..pb::Page::default() }),
+            moving_average: true,
+            page: Some(pb::Page { size: PAGE_SIZE, ..pb::Page::default() }),
             consistency: client.read_consistency(),
             ..pb::ListStockValueRequest::default()
         };
-        if client.call(request(false, 1)).await.ok()?.recomputed {
-            return None;
-        }
-        let mut pages = client.node.pages(request(true, PAGE_SIZE));
+        let mut pages = client.node.pages(request);
         let mut items = BTreeMap::new();
         for _ in 0..PAGES_MAX {
             let Some(page) = pages.next().await.ok()? else { break };
