@@ -49,7 +49,7 @@ def start_gateway(cluster, tmp_path, processes):
         # The cluster still holds the sessions of earlier tests. It rejects the command for any other session.
         for name in sessions.keys() - known:
             forget = {"key": str(uuid.uuid4()), "updateGatewaySession": {"name": f"fix:{name}", "action": "FORGET"}}
-            cluster.call(1, "CommandService/Execute", {"command": forget})
+            cluster.call(1, "CommandService/Submit", {"commands": [forget]})
         known.update(sessions)
         # With the leader first, killing the leader also breaks the gateway's streams.
         leader = cluster.leader()

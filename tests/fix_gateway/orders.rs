@@ -192,14 +192,14 @@ fn a_mass_cancel_that_fails_for_one_account_counts_the_orders_of_the_others() {
 fn prices_are_finer_than_amounts_and_the_ledger_protects_market_orders() {
     let venue = Venue::start(&[]);
     venue.ctl(
-        "--fine-prices market create --symbol PENNY --base AMZN --quote USD --tick 0.0001 --price-decimals 2 --lot 1 \
+        "market create --symbol PENNY --base AMZN --quote USD --tick 0.0001 --price-decimals 2 --lot 1 \
          --fee-account 2 --quantity-max 10000 --notional-max 10000",
     );
-    venue.ctl("--fine-prices market amend PENNY --taker-unit-fee 0.005 --minimum-fee 1");
+    venue.ctl("market amend PENNY --taker-unit-fee 0.005 --minimum-fee 1");
     let gateway = venue.gateway(SESSIONS);
     let mut ann = Trader::log_on(&gateway.address, "ANN");
     ann.send("D|11=a|55=PENNY|38=400|40=1").expect("8|150=8|40=1");
-    venue.ctl("--fine-prices order place --account 1002 --market PENNY --side sell --quantity 1000 --limit 0.4321");
+    venue.ctl("order place --account 1002 --market PENNY --side sell --quantity 1000 --limit 0.4321");
     ann.send("D|11=b|55=PENNY|38=400|40=1").expect("8|150=0|40=1|44=0.4537");
     ann.expect("8|150=F|31=0.4321|6=0.4321|381=172.84|12=2.00");
     ann.send("D|11=c|55=PENNY|38=10|40=3|99=0.5|59=1").expect("8|150=0|44=0.5250");
@@ -243,4 +243,17 @@ fn multi_day_orders_can_be_exempt_from_cancel_on_disconnect() {
     }
     venue.sell(1, 100);
     copy.expect("8|150=F|11=kept");
+}
+
+#[test]
+fn market_data_deletes_a_cancelled_trade() {
+    let venue = Venue::start(&[]);
+    let gateway = venue.gateway(SESSIONS);
+    let mut ann = Trader::log_on(&gateway.address, "ANN");
+    ann.send("V|262=trades|263=1|264=0|265=1|267=1|269=2|146=1|55=AAPL/USD").expect("W|262=trades");
+    venue.sell(1, 100);
+    venue.ctl("order place --account 1001 --market AAPL/USD --side buy --quantity 1 --limit 100");
+    let trade_id = ann.expect("X|279=0|269=2").get(278).unwrap().to_owned();
+    venue.ctl(&format!("trade cancel {trade_id}"));
+    ann.expect(&format!("X|279=2|269=2|278={trade_id}"));
 }

@@ -71,9 +71,6 @@ pub trait Application {
 
     /// Records that the client has sent a message while no output was waiting, or has completed a logout.
     fn note_delivery(&mut self, has_logged_out: bool);
-
-    /// Sends all later commands as this owner of the session. No request is in flight.
-    async fn fence(&mut self, owner: u64) -> Result<(), Error>;
 }
 
 /// Reads a connection's first message. Fails if the connection starts with garbled or oversized input.
@@ -236,14 +233,11 @@ impl<A: Application> Connection<A> {
     fn can_accept(&self) -> bool {
         let has_room = self.application.in_flight().is_none_or(|(count, _)| count < IN_FLIGHT_MAX);
         let is_open = matches!(self.session.stage(), Stage::Active | Stage::LogoutSent);
-        self.can_send() && has_room && is_open && !self.rate_limit.is_paused() && !self.store.is_upgrade_due()
+        self.can_send() && has_room && is_open && !self.rate_limit.is_paused()
     }
 
     /// Does all the work that is possible now. Returns whether the input is exhausted.
     async fn turn(&mut self) -> Result<bool, Error> {
-        if self.store.is_upgrade_due() && self.application.in_flight().is_none() {
-            Box::pin(self.upgrade()).await?;
-        }
         let needs_input = self.process_input().await?;
         if self.can_respond() {
             self.respond().await?;
@@ -265,15 +259,6 @@ impl<A: Application> Connection<A> {
             sleep(TICK.min(started.elapsed() * RESEND_PAUSE_FACTOR)).await;
         }
         Ok(needs_input)
-    }
-
-    /// Moves the session into the cluster, whose feature level was raised during this connection.
-    async fn upgrade(&mut self) -> Result<(), Error> {
-        self.store.upgrade().await?;
-        self.checkpoint(true).await?;
-        self.application.fence(self.store.owner()).await?;
-        tracing::info!("the cluster now holds the session");
-        Ok(())
     }
 
     /// Sends the application's messages. They are committed at once, together with the state that they reflect.

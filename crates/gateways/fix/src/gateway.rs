@@ -311,7 +311,7 @@ impl Acceptor {
         let mut outbox = Outbox::new(&self.config.comp_id, &config.comp_id, next_outgoing, metrics.clone());
         outbox.encoding = config.encoding;
         let mut session = Session::new(&DICTIONARY, outbox, next_incoming);
-        let mut services = Services::start(client, config, day, recovery, store.owner()).await?;
+        let mut services = Services::start(client, config, day, recovery, store.state().owner).await?;
         session.log_on(logon, config.reset_on_logon || day != store.day());
         let day = if session.stage() == Stage::Active { day } else { store.day() };
         if session.stage() == Stage::Active {

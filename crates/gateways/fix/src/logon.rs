@@ -64,7 +64,6 @@ pub fn client(
         (Some(_), Some(credentials)) => dial_tls(credentials.clone()),
     };
     let client = Client::over(dial, &cluster.endpoints, ClientOptions::default())?;
-    let client = client.with_api_level(None).with_fine_prices();
     let client = cluster.parsed_id().into_iter().fold(client, Client::with_cluster_id);
     Ok(token.into_iter().try_fold(client, Client::with_token)?)
 }

@@ -1,5 +1,5 @@
-//! Copies the stores of logged-out sessions into the cluster, once its feature level allows that. A gateway without
-//! those files would otherwise take such a session for a new one.
+//! Copies the files of version 0.2.0 into the cluster, for sessions that are logged out. A gateway without those files
+//! would otherwise take such a session for a new one.
 
 use counterfoil_client::ClientError;
 
@@ -7,7 +7,7 @@ use crate::config::Config;
 use crate::error::Error;
 use crate::logon;
 use crate::profiles::Profile;
-use crate::store::{Store, StoreOptions, wait_for_upgrade};
+use crate::store::{Store, StoreOptions};
 
 /// Returns once the cluster holds the session, or only a Logon can move it there.
 pub async fn migrate(config: &Config, profile: &Profile, options: &StoreOptions) {
@@ -28,7 +28,6 @@ async fn attempt(config: &Config, profile: &Profile, options: &StoreOptions) -> 
     let has_identity = config.cluster.ca_file.is_none() || profile.credentials.is_some();
     let Some(dir) = dir.filter(|_| has_identity) else { return Ok(false) };
     let client = logon::client(&config.cluster, profile.credentials.as_ref(), None)?;
-    wait_for_upgrade(&client).await;
     let _opening = profile.opening.lock().await;
     Store::migrate(&client, &profile.config, &dir, options).await
 }

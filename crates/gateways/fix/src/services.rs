@@ -99,9 +99,4 @@ impl Application for Services {
     fn note_delivery(&mut self, has_logged_out: bool) {
         self.orders.iter_mut().for_each(|orders| orders.note_delivery(has_logged_out));
     }
-
-    async fn fence(&mut self, owner: u64) -> Result<(), Error> {
-        self.orders.iter_mut().for_each(|orders| orders.fence(owner));
-        self.register_cancel_on_disconnect().await
-    }
 }

@@ -12,15 +12,12 @@ const DEFAULT_ACCOUNTS_MAX: usize = 16;
 /// The number of trading days that a session remembers, including the current one.
 const DAYS_MAX: usize = 32;
 
-/// Positions in the ledger's event stream.
+/// Positions in the ledger's event stream. Stored cursors may have the tag 2, which must not be reused.
 #[derive(Clone, PartialEq, prost::Message)]
 pub struct Cursor {
     /// The last event that has been reported or skipped.
     #[prost(uint64, tag = "1")]
     pub reported: u64,
-    /// Equal to `reported` when stored. It makes version 0.2.0 read the orders up to that id from the ledger.
-    #[prost(uint64, tag = "2")]
-    origin: u64,
     /// The last event that a failed host may have reported without storing the report.
     #[prost(uint64, tag = "3")]
     pub uncertain: u64,
@@ -76,7 +73,7 @@ impl Cursor {
     }
 
     pub fn checkpoint(&self) -> Vec<u8> {
-        Checkpoint { cursor: Self { origin: self.reported, ..self.clone() } }.encode_to_vec()
+        Checkpoint { cursor: self.clone() }.encode_to_vec()
     }
 
     /// Returns the cursor of a new session, which starts after the ledger's last event.

@@ -35,7 +35,7 @@ pub async fn extend_during_takeover(client: &Client, config: &SessionConfig) -> 
             renew_only: true,
             ..Default::default()
         };
-        // The leases may have ended already, and the cluster may be below the feature level that has them.
+        // The leases may have ended already.
         let request = api::SubmitRequest { commands: for_each_account(config, timer) };
         if let Err(error) = Box::pin(client.submit(request)).await {
             tracing::debug!(%error, "failed to extend the leases");

@@ -27,7 +27,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use counterfoil_client::names::Names;
-use counterfoil_client::{Client, ClientError, api, rejections};
+use counterfoil_client::{Client, api, rejections};
 use futures::FutureExt as _;
 use tokio::time::{Instant, timeout};
 
@@ -53,10 +53,6 @@ const SEARCH_TIMEOUT: Duration = Duration::from_secs(3);
 /// A client that sends a message this long after a report was written is taken to have received the report.
 const DELIVERY_TIME: Duration = Duration::from_secs(2);
 
-/// The first feature levels that have tags of orders, and leases.
-const TAGS_SINCE: u32 = 3;
-const LEASES_SINCE: u32 = 4;
-
 /// The orders and requests of one connection.
 #[derive(Debug)]
 pub struct Orders {
@@ -68,8 +64,8 @@ pub struct Orders {
     events: Events,
     /// The ledger's last event at logon. Status requests wait until it has been reported.
     head: u64,
-    /// The tag of the session's orders; 0 if the cluster has no such tags. Orders have it even without cancel on
-    /// disconnect, which may be enabled while they are open.
+    /// The tag of the session's orders. Orders have it even without cancel on disconnect, which may be enabled while
+    /// they are open.
     session_id: u64,
     /// Whether [`Self::respond`] has work left that needs no further input.
     has_backlog: bool,
@@ -93,12 +89,7 @@ async fn follow_leader(client: &Client, known: Vec<api::Timeline>) -> Result<Led
     if let Some(leader) = status.members.iter().find(|member| member.node_id == status.leader_id) {
         client.follow(&leader.client_endpoint);
     }
-    let ancestry = match client.get_ancestry(api::GetAncestryRequest { known }).await {
-        Err(ClientError::Refused(refusal)) if refusal.code == tonic::Code::Unimplemented => {
-            return Err(Error::session("the gateway is newer than the cluster; upgrade the nodes first"));
-        }
-        response => response?,
-    };
+    let ancestry = client.get_ancestry(api::GetAncestryRequest { known }).await?;
     let ledger_id = ancestry.timelines.last().map_or(status.ledger_id, |timeline| timeline.ledger_id.clone());
     Ok(LedgerHead { ledger_id, sequence, ancestry })
 }
@@ -137,7 +128,6 @@ impl Orders {
         cursor.use_day(day);
         let in_transit = (Instant::now(), *cursor.delivered.get_or_insert(cursor.reported));
         let events = Box::pin(Events::after(&client, &cursor, config.accounts.clone())).await?;
-        let has_tags = config.cancel_on_disconnect_seconds > 0 || client.has_feature_level(TAGS_SINCE).await?;
         let mut reporter = Reporter::new(cursor, Lookup { client: client.clone(), config: Arc::clone(&config), day });
         if !reporter.lookup.is_drop_copy() && !config.accounts.is_empty() {
             let _ = timeout(SEARCH_TIMEOUT, Box::pin(reporter.read_open_orders())).await;
@@ -149,7 +139,7 @@ impl Orders {
             queue: RequestQueue::default(),
             commands: Commands::new(client, owner),
             head,
-            session_id: if has_tags { keys::session_id(&config.comp_id) } else { 0 },
+            session_id: keys::session_id(&config.comp_id),
             has_backlog: false,
             is_delayed: false,
             cancelled_ahead: HashSet::new(),
@@ -168,9 +158,13 @@ impl Orders {
         if seconds == 0 && !had_leases {
             return Ok(());
         }
-        let lease_id = if self.reporter.lookup.client.has_feature_level(LEASES_SINCE).await? { session_id } else { 0 };
-        let timer =
-            api::CancelSessionAfter { session_id, seconds, while_connected: true, lease_id, ..Default::default() };
+        let timer = api::CancelSessionAfter {
+            session_id,
+            seconds,
+            while_connected: true,
+            lease_id: session_id,
+            ..Default::default()
+        };
         self.commands.push(leases::for_each_account(&self.config, timer)).await?;
         self.commands.flush().await?;
         self.commands.receive().await?;
@@ -179,11 +173,6 @@ impl Orders {
             Err(failure) => Some(failure.text()),
         };
         problem.map_or(Ok(()), |it| Err(Error::session(format!("failed to enable cancel on disconnect: {it}"))))
-    }
-
-    /// Replaces the idle command stream with one that `owner` fences. Cancel on disconnect must be registered again.
-    pub fn fence(&mut self, owner: u64) {
-        self.commands = Commands::new(self.reporter.lookup.client.clone(), owner);
     }
 
     /// Queues a request, and adds its commands to the current batch unless there is a `refusal`.

@@ -39,8 +39,6 @@ pub struct Order {
     pub is_expired: bool,
     /// Whether a mass quote entered the order. Its ClOrdID is then the QuoteID of the last one that changed it.
     pub is_quote: bool,
-    /// The client's TimeInForce, if known, for an order that had to become good-for-auction below feature level 4.
-    pub auction_time_in_force: String,
     /// The trading day on which the order got `cl_ord_id`, as YYYYMMDD; 0 without a schedule.
     pub day: u32,
 }
@@ -165,7 +163,7 @@ impl Order {
     }
 
     /// Returns TimeInForce(59).
-    pub fn time_in_force(&self) -> &str {
+    fn time_in_force(&self) -> &'static str {
         match self.terms.time_in_force() {
             TimeInForce::Day => "0",
             TimeInForce::GoodTillCancel => "1",
@@ -174,8 +172,8 @@ impl Order {
             TimeInForce::GoodTillDate => "6",
             TimeInForce::AtTheOpen => "2",
             TimeInForce::AtTheClose => "7",
-            TimeInForce::GoodForAuction if self.auction_time_in_force.is_empty() => "B",
-            TimeInForce::GoodForAuction | TimeInForce::Unspecified => &self.auction_time_in_force,
+            TimeInForce::GoodForAuction => "B",
+            TimeInForce::Unspecified => "",
         }
     }
 

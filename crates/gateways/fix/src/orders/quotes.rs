@@ -11,9 +11,6 @@ use crate::codec::{Body, Decimal, Message};
 use crate::instruments::Instrument;
 use crate::tags;
 
-/// The first feature level that has mass quotes.
-const QUOTES_SINCE: u32 = 5;
-
 /// QuoteStatus(297) of a request that was accepted, and of one that was rejected as a whole.
 const ACCEPTED: &str = "0";
 const REJECTED: &str = "5";
@@ -81,9 +78,6 @@ impl Entry<'_> {
 impl Orders {
     /// Returns the command for a MassQuote or a QuoteCancel, and sets the request's `account_id`.
     pub(super) async fn mass_quote(&mut self, request: &mut Request) -> Result<Command, RequestError> {
-        if !self.reporter.lookup.client.has_feature_level(QUOTES_SINCE).await? {
-            return Err(invalid("quotes require feature level 5").into());
-        }
         let is_cancel_without_account =
             request.message.msg_type() == "Z" && request.message.get(tags::ACCOUNT).is_none();
         if is_cancel_without_account && self.config.accounts.len() > 1 {

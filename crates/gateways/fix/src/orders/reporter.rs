@@ -181,12 +181,11 @@ impl Reporter {
         let is_acknowledged = is_quote
             && !self.lookup.is_drop_copy()
             && request.is_some_and(|it| self.lookup.cl_ord_id(key).as_deref() == Some(it.cl_ord_id()));
-        let request = request.and_then(|request| request.order.as_ref());
         for (index, event) in record.events.iter().enumerate() {
             let cause = Cause { sequence: event.sequence, time, key, following: &record.events[index + 1..], is_quote };
             let reports_before = out.len();
             match &event.body {
-                Some(Event::OrderAccepted(it)) => out.extend(self.accept(it, request, cause).await?),
+                Some(Event::OrderAccepted(it)) => out.extend(self.accept(it, cause).await?),
                 Some(Event::Trade(it)) => self.trade(it, cause, out).await?,
                 Some(Event::OrderReplaced(it)) => out.extend(self.replace(it, cause).await?),
                 Some(Event::OrderCancelled(it)) => out.extend(self.cancel(it, cause).await?),
@@ -263,12 +262,7 @@ impl Reporter {
         Ok(Some(self.report(order, exec_type, cause).await?.0.with(tags::ORIG_CL_ORD_ID, previous)))
     }
 
-    async fn accept(
-        &mut self,
-        event: &api::OrderAccepted,
-        request: Option<&Order>,
-        cause: Cause<'_>,
-    ) -> Result<Option<Body>, Error> {
+    async fn accept(&mut self, event: &api::OrderAccepted, cause: Cause<'_>) -> Result<Option<Body>, Error> {
         let mut terms = event.order.unwrap_or_default();
         let Some(cl_ord_id) = self.lookup.first_cl_ord_id(terms.account_id, cause.key, &event.client_order_id) else {
             return Ok(None);
@@ -282,9 +276,6 @@ impl Reporter {
         let mut order =
             Order { id: cause.sequence, ..Order::new(event.client_order_id.to_vec().into(), cl_ord_id, terms) };
         (order.day, order.is_quote) = (keys::day_of(cause.key), cause.is_quote);
-        if let Some(request) = request.filter(|request| request.cl_ord_id == order.cl_ord_id) {
-            order.auction_time_in_force.clone_from(&request.auction_time_in_force);
-        }
         Ok(Some(self.report(order, '0', cause).await?.0))
     }
 
@@ -376,9 +367,7 @@ impl Reporter {
             return Ok(None);
         }
         if id != 0 {
-            let time_in_force = self.cache.get(id).map(|it| it.auction_time_in_force.clone()).unwrap_or_default();
-            let order = self.lookup.orders(&[id], cause.sequence).await?.pop();
-            return Ok(order.map(|order| Order { auction_time_in_force: time_in_force, ..order }));
+            return Ok(self.lookup.orders(&[id], cause.sequence).await?.pop());
         }
         let fill = standing.and_then(|it| it.terms).unwrap_or_default();
         let (market_id, quantity) = (terms.market_id, terms.quantity.max(fill.quantity));

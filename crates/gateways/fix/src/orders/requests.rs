@@ -5,7 +5,7 @@ use std::sync::Arc;
 use counterfoil_client::ClientError;
 use counterfoil_client::api::new_order::Pricing;
 use counterfoil_client::api::order_reference::Reference;
-use counterfoil_client::api::{self, Rejection, TimeInForce, command::Body};
+use counterfoil_client::api::{self, Rejection, command::Body};
 use counterfoil_client::names::LookupError;
 use counterfoil_proto::convert;
 
@@ -19,11 +19,6 @@ use super::{Orders, Request, terms};
 use crate::codec::Message;
 use crate::instruments::Instrument;
 use crate::tags;
-
-/// The first feature level at which the ledger records short sales.
-const SHORT_SALES_SINCE: u32 = 4;
-/// The first feature level that can exempt an order from cancel on disconnect.
-const EXEMPTIONS_SINCE: u32 = 5;
 
 impl Orders {
     /// Returns the commands for a request, and sets the request's `account_id` and `order`.
@@ -41,7 +36,7 @@ impl Orders {
             "i" | "Z" => vec![Box::pin(self.mass_quote(request)).await?],
             _ => vec![self.cancel_or_replace(request).await?],
         };
-        // For mass cancels, and below feature level 4, the ledger detects duplicates only within an account.
+        // For mass cancels, and for orders from below feature level 4, the ledger detects duplicates only within an account.
         if self.recent_order(request.cl_ord_id()).is_some_and(|other| other.terms.account_id != request.account_id) {
             return Err(Rejection::IdReused.into());
         }
@@ -113,22 +108,13 @@ impl Orders {
         let instrument = self.instrument(&request.message).await?;
         let terms = terms::parse(&request.message, &instrument)?;
         let terms = api::NewOrder { account_id: request.account_id, session_id: self.session_id, ..terms };
-        if terms.short_sale && !self.reporter.lookup.client.has_feature_level(SHORT_SALES_SINCE).await? {
-            return Err(invalid("Side 5 (sell short) requires feature level 4").into());
-        }
         let mut order = Order::new(id, request.cl_ord_id().to_owned(), terms);
         order.terms.keep_on_disconnect = self.config.keep_multi_day_orders && order.is_multi_day();
-        if order.terms.keep_on_disconnect && !self.reporter.lookup.client.has_feature_level(EXEMPTIONS_SINCE).await? {
-            return Err(invalid("the session's setting keep_multi_day_orders requires feature level 5").into());
-        }
         if request.message.get(tags::EXPIRE_DATE).is_some() {
             Box::pin(terms::expire_with_trading_date(self.lookup_after_flush().await?, &mut order.terms)).await?;
         }
-        if matches!(terms.time_in_force(), TimeInForce::AtTheOpen | TimeInForce::AtTheClose) {
-            Box::pin(terms::adapt_to_level(self.lookup_after_flush().await?, &mut order)).await?;
-        }
         if terms.pricing.is_none() {
-            Box::pin(terms::protect(self.lookup_after_flush().await?, &mut order.terms)).await?;
+            order.terms.protection_rate = Some(terms::protection_rate(&self.config));
         }
         Ok(Body::NewOrder(request.order.insert(order).terms))
     }

@@ -21,7 +21,7 @@ const RESPONSES_AHEAD: usize = 4;
 #[derive(Debug)]
 pub struct Commands {
     client: Client,
-    /// The connection's id as the owner of its session, or 0.
+    /// The connection's id as the owner of its session.
     owner: u64,
     /// Opened on first use, because a drop copy has no permission to send commands.
     session: Option<Session>,

@@ -1,20 +1,17 @@
 //! Converts the fields of a NewOrderSingle or an OrderCancelReplaceRequest to the ledger's order terms.
 
 use counterfoil_client::api::new_order::Pricing;
-use counterfoil_client::api::{self, Phase, Rejection, SelfTradePrevention, Side, TimeInForce};
+use counterfoil_client::api::{self, Rejection, SelfTradePrevention, Side, TimeInForce};
 use counterfoil_proto::convert;
 
 use super::failure::{Failure, RequestError, invalid};
 use super::lookup::Lookup;
 use super::order::{BASIS_POINT_SCALE, Order};
 use crate::codec::{Decimal, Message, Timestamp};
+use crate::config::SessionConfig;
 use crate::instruments::{self, Instrument};
 use crate::tags;
 
-/// The first feature level that has at-the-open and at-the-close orders.
-const AUCTION_KINDS_SINCE: u32 = 4;
-/// The first feature level that has protected market orders.
-const PROTECTION_SINCE: u32 = 4;
 /// Side(54) of a short sale.
 const SELL_SHORT: &str = "5";
 const MILLISECOND: u64 = 1_000_000;
@@ -165,7 +162,7 @@ fn is_for_auction(terms: &api::NewOrder) -> bool {
 /// Rejects a replacement that changes anything except the quantity, the price and the stop price.
 pub fn check_replacement(request: &Message, order: &Order, new: &api::NewOrder) -> Result<(), Failure> {
     let old = &order.terms;
-    // Below feature level 4, the ledger has at-the-open and at-the-close orders as good-for-auction orders.
+    // An at-the-open or at-the-close order from below feature level 4 is stored as a good-for-auction order.
     let is_adapted = old.time_in_force() == TimeInForce::GoodForAuction && is_for_auction(new);
     let changes = [
         (tags::SIDE, new.short_sale != old.short_sale),
@@ -199,46 +196,17 @@ pub async fn expire_with_trading_date(lookup: &Lookup, terms: &mut api::NewOrder
     Ok(())
 }
 
-/// Below feature level 4, the ledger has no at-the-open and at-the-close orders. Turns such an order into a
-/// good-for-auction order there, and rejects it if the schedule suggests that the current auction is of another kind.
-pub async fn adapt_to_level(lookup: &Lookup, order: &mut Order) -> Result<(), RequestError> {
-    if lookup.client.has_feature_level(AUCTION_KINDS_SINCE).await? {
-        return Ok(());
-    }
-    let is_for_close = order.terms.time_in_force() == TimeInForce::AtTheClose;
-    order.auction_time_in_force = order.time_in_force().to_owned();
-    order.terms.set_time_in_force(TimeInForce::GoodForAuction);
-    let market = market(lookup, order.terms.market_id).await?;
-    // Without a schedule, the kind of an auction is unknown.
-    let matches = market.schedule.first().is_none_or(|next| (next.phase() == Phase::Closed) == is_for_close);
-    if matches && market.reopens_at == 0 { Ok(()) } else { Err(Rejection::OrderNotForPhase.into()) }
+/// Returns the protection of a market order that states no worst price.
+pub fn protection_rate(config: &SessionConfig) -> u32 {
+    u32::from(config.market_protection_percent) * (RATE_UNIT / 100) as u32
 }
 
-/// Gives a market order that states no worst price the session's protection.
-pub async fn protect(lookup: &Lookup, terms: &mut api::NewOrder) -> Result<(), RequestError> {
-    if lookup.client.has_feature_level(PROTECTION_SINCE).await? {
-        terms.protection_rate = Some(u32::from(lookup.config.market_protection_percent) * (RATE_UNIT / 100) as u32);
-    } else {
-        terms.pricing = Some(Pricing::WorstPrice(protection_price(lookup, terms).await?));
-    }
-    Ok(())
-}
-
-/// Returns the worst price for an order that the ledger does not protect, as below feature level 4.
+/// Returns a new worst price for a stop order that was entered with a worst price, and so has no protection rate.
 pub async fn protection_price(lookup: &Lookup, terms: &api::NewOrder) -> Result<u64, RequestError> {
-    let request = api::GetBookRequest { market_id: terms.market_id, depth: 1, consistency: None };
-    let (market, book) = tokio::join!(market(lookup, terms.market_id), lookup.client.get_book(request));
-    let (market, book) = (market?, book?);
-    let (tick, is_buy) = (u128::from(market.tick.max(1)), terms.side() == Side::Buy);
-    let best = if is_buy { book.asks.first() } else { book.bids.first() };
-    // A node before version 0.3.0 reports no reference price.
-    let prices = [terms.stop_price, best.map_or(0, |level| level.price), market.reference_price, book.last_price];
-    let reference = prices.into_iter().find(|price| *price != 0);
-    let reference = u128::from(reference.ok_or_else(|| {
-        invalid("the market has no price yet (no opposite order or last trade); send a worst price in Price(44)")
-    })?);
-    let rate = u128::from(lookup.config.market_protection_percent) * RATE_UNIT / 100 + u128::from(terms.trail_rate);
-    let distance = reference * rate / RATE_UNIT + u128::from(terms.trail);
+    let tick = u128::from(market(lookup, terms.market_id).await?.tick.max(1));
+    let reference = u128::from(terms.stop_price);
+    let distance = reference * u128::from(protection_rate(&lookup.config)) / RATE_UNIT;
+    let is_buy = terms.side() == Side::Buy;
     let ticks = if is_buy { (reference + distance) / tick } else { reference.saturating_sub(distance).div_ceil(tick) };
     u64::try_from(ticks.max(1) * tick).map_err(|_| Rejection::Overflow.into())
 }

@@ -64,10 +64,6 @@ impl Application for Echo {
     fn forget_seq_nums(&mut self) {}
 
     fn note_delivery(&mut self, _: bool) {}
-
-    async fn fence(&mut self, _: u64) -> Result<(), Error> {
-        unreachable!("the scripts run without a cluster")
-    }
 }
 
 async fn accept(mut stream: DuplexStream, dictionary: &'static Dictionary, dir: PathBuf) -> Option<String> {

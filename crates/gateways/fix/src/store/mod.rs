@@ -1,8 +1,8 @@
 //! The session store: sequence numbers, sent messages and the application's state.
 //!
-//! From feature level 4 the cluster holds the store ([`replica`], [`saved`]) and decides who owns it ([`owner`]). That
-//! copy is up to a second behind, so that no order waits for it. Optional [`files`] have every commit, which lets a
-//! restarted gateway continue without repeating anything. Below level 4 there are only the files.
+//! The cluster holds the store ([`replica`], [`saved`]) and decides who owns it ([`owner`]). That copy is up to a second
+//! behind, so that no order waits for it. Optional [`files`] have every commit, which lets a restarted gateway continue
+//! without repeating anything. The files of version 0.2.0 are a session's only copy, until they are copied to the cluster.
 
 mod files;
 mod owner;
@@ -17,11 +17,10 @@ use std::time::Duration;
 
 use counterfoil_client::Client;
 use tokio::time::sleep;
-use tokio_util::task::AbortOnDropHandle;
 
 use self::files::{Files, Found};
 pub use self::files::{StoreOptions, create_dir};
-use self::owner::{FENCED, LOGGED_ON, Owner};
+use self::owner::{LOGGED_ON, Owner};
 pub use self::record::{Commit, StoredMessage};
 use self::replica::Replica;
 use self::saved::Saved;
@@ -31,10 +30,6 @@ use crate::config::SessionConfig;
 use crate::error::Error;
 use crate::schedule::SessionDay;
 
-/// The first feature level at which the cluster holds sessions.
-const REPLICA_SINCE: u32 = 4;
-/// The interval at which a connection below that level looks for an upgrade.
-const UPGRADE_INTERVAL: Duration = Duration::from_secs(1);
 /// A client can reconnect before its previous connection has released the files, so a Logon retries the lock.
 const LOCK_ATTEMPTS: u32 = 20;
 const LOCK_PAUSE: Duration = Duration::from_millis(50);
@@ -56,13 +51,12 @@ pub struct Recovery {
 #[derive(Debug)]
 pub struct Store {
     files: Option<Files>,
+    /// `None` until the session is claimed in the cluster.
     replica: Option<Replica>,
     /// The last commit, without messages.
     state: Commit,
     /// The messages that only the files have. The first commit saves them.
     backlog: Option<Backlog>,
-    /// Returns the future owner once the cluster can hold the session.
-    upgrade: Option<AbortOnDropHandle<Owner>>,
     is_usable: bool,
 }
 
@@ -84,13 +78,6 @@ pub async fn lock(dir: &Path, options: &StoreOptions) -> Result<Option<(Files, F
     Ok(None)
 }
 
-/// Waits until the cluster's feature level lets it hold sessions.
-pub async fn wait_for_upgrade(client: &Client) {
-    while !client.has_feature_level(REPLICA_SINCE).await.unwrap_or(false) {
-        sleep(UPGRADE_INTERVAL).await;
-    }
-}
-
 impl Store {
     /// Takes a session, and recovers its latest state. `dir` is the directory of its files, if it has any.
     pub async fn open(
@@ -104,27 +91,15 @@ impl Store {
             Some(dir) => lock(dir, options).await?,
             None => None,
         };
-        let is_replicated = client.has_feature_level(REPLICA_SINCE).await?;
         // Gateways may share the directory. Once the cluster has the session, it decides whether their owner is alive.
-        if dir.is_some() && files.is_none() && !(is_replicated && owner.is_saved().await?) {
+        if dir.is_some() && files.is_none() && !owner.is_saved().await? {
             return Err(Error::session(LOGGED_ON));
         }
         let (mut store, mut recovery) = Self::of_files(files);
-        if is_replicated {
-            if ![Some(""), config.principal.as_deref()].contains(&Some(&store.state.principal)) {
-                (store.state, recovery) = (Commit::first(), Recovery::default());
-            }
-            store.replicate(owner, &mut recovery).await?;
-        } else if dir.is_some() {
-            let client = client.clone();
-            let task = tokio::spawn(async move {
-                wait_for_upgrade(&client).await;
-                owner
-            });
-            store.upgrade = Some(AbortOnDropHandle::new(task));
-        } else {
-            return Err(Error::session("the gateway requires store_dir until the cluster has feature level 4"));
+        if ![Some(""), config.principal.as_deref()].contains(&Some(&store.state.principal)) {
+            (store.state, recovery) = (Commit::first(), Recovery::default());
         }
+        store.replicate(owner, &mut recovery).await?;
         Ok((store, recovery))
     }
 
@@ -156,7 +131,7 @@ impl Store {
         };
         let (application, may_be_outdated) = (state.application.clone(), state.owner != 0);
         let recovery = Recovery { application, may_be_stale, may_be_outdated, starts_day: false };
-        (Self { files, replica: None, state, backlog: None, upgrade: None, is_usable: true }, recovery)
+        (Self { files, replica: None, state, backlog: None, is_usable: true }, recovery)
     }
 
     /// Claims the session in the cluster, and continues from the later of the two copies.
@@ -195,28 +170,9 @@ impl Store {
         Ok(())
     }
 
-    /// Returns whether the cluster's level was raised during this connection, so that [`Self::upgrade`] is due.
-    pub fn is_upgrade_due(&self) -> bool {
-        self.upgrade.as_ref().is_some_and(AbortOnDropHandle::is_finished)
-    }
-
-    /// Claims the session in the cluster without interrupting it. The next commit saves its messages there.
-    pub async fn upgrade(&mut self) -> Result<(), Error> {
-        let owner = self.upgrade.take().expect("an upgrade is due").await.expect("the task only waits");
-        self.replicate(owner, &mut Recovery::default()).await?;
-        // Without a backlog, the cluster's copy has replaced the state: another gateway has served the session.
-        self.is_usable = self.backlog.is_some();
-        if self.is_usable { Ok(()) } else { Err(Error::session(FENCED)) }
-    }
-
     /// Returns the last commit, without messages.
     pub const fn state(&self) -> &Commit {
         &self.state
-    }
-
-    /// Returns the id that fences the connection's commands; 0 if the cluster does not hold the session.
-    pub const fn owner(&self) -> u64 {
-        if self.replica.is_some() { self.state.owner } else { 0 }
     }
 
     pub const fn day(&self) -> SessionDay {
@@ -239,9 +195,8 @@ impl Store {
     /// cluster too.
     pub async fn commit(&mut self, commit: Commit, must_replicate: bool) -> Result<(), Error> {
         assert!(std::mem::take(&mut self.is_usable), "nothing follows a failed commit");
-        let Commit { claimed_at, resets, .. } = self.state;
-        let commit =
-            Commit { owner: self.owner(), claimed_at, resets, principal: self.state.principal.clone(), ..commit };
+        let Commit { owner, claimed_at, resets, .. } = self.state;
+        let commit = Commit { owner, claimed_at, resets, principal: self.state.principal.clone(), ..commit };
         if self.backlog.is_some() {
             Box::pin(self.save_backlog(&commit)).await?;
         }

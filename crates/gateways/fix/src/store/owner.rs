@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use counterfoil_client::api::{self, GatewayAction, Rejection};
-use counterfoil_client::{Client, id_to_bytes, id_to_hex, random_id, rejections};
+use counterfoil_client::{Client, id_to_bytes, random_id, rejections};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep};
 use tokio_util::task::AbortOnDropHandle;
@@ -123,11 +123,8 @@ impl Owner {
     fn command(&self, action: GatewayAction, replaces: u64, data: Bytes) -> api::Command {
         let (name, action, owner) = (self.name.clone(), action.into(), self.id);
         let update = api::UpdateGatewaySession { name, action, owner, replaces, data, principal: String::new() };
-        let random = id_to_bytes(random_id());
-        // A cluster with strict command ids requires a key that starts with the principal's name.
-        let id = self.principal.as_ref().map(|principal| format!("{principal}/{}", id_to_hex(&random)).into());
         let body = Some(api::command::Body::UpdateGatewaySession(update));
-        api::Command { id: id.unwrap_or(random), linked: false, body }
+        api::Command { id: id_to_bytes(random_id()), linked: false, body }
     }
 
     async fn execute(&self, command: api::Command) -> Result<u64, Error> {
