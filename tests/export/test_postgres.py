@@ -91,6 +91,10 @@ def test_each_sslmode_verifies_what_it_promises(postgres, schema, export, certif
         ("other.invalid", f"sslmode=verify-ca&{issuer}", ""),
         ("127.0.0.1", f"sslmode=verify-ca&{other}", "UnknownIssuer"),
         ("127.0.0.1", f"sslmode=require&{other}", "UnknownIssuer"),
+        # Without sslmode, only a URL that names loopback is not verified.
+        ("127.0.0.1", "", ""),
+        ("other.invalid", "", "Name its CA with sslrootcert=FILE"),
+        ("other.invalid", issuer, "not valid for name"),
         ("other.invalid", "sslmode=require&channel_binding=require", ""),
         ("127.0.0.1", "sslmode=disable&channel_binding=require", "channel binding"),
     ]:

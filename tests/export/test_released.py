@@ -13,7 +13,7 @@ from oracle import Schema, assert_balances, parquet_table, query_duckdb
 RELEASES = Path(__file__).resolve().parents[1] / "released"
 # An export keeps its schema version, so it gets no table that would miss its earlier events.
 VERSION_2_TABLES = ("lot_movements", "value_postings", "market_terms", "account_groups", "account_terms", "forced_legs")
-ABSENT_TABLES = {"86b1b5a": VERSION_2_TABLES, "f8ea26d5": ()}
+ABSENT_TABLES = {"86b1b5a": VERSION_2_TABLES, "f8ea26d5": (), "8ed3876b": ()}
 
 
 @pytest.fixture(scope="module", params=ABSENT_TABLES)

@@ -25,6 +25,7 @@ def settings(store):
     """Returns the settings for two targets each, with which every full segment is archived and pruned at once."""
     settings = ["archive.keep_mib=0", "archive.volume_mib=0", "backup.mib_per_second=0"]
     for section in ("backup", "archive"):
+        settings.append(f"{section}.unencrypted=true")
         for side, prefix in (("first", ""), ("second", "second_")):
             settings.append(f"{section}.{prefix}target=s3://{BUCKET}/{side}/{section}")
             settings.append(f"{section}.{prefix}options={json.dumps(store.options)}")

@@ -2,8 +2,11 @@
 
 import ssl
 
+from cluster import Cluster
+from ledger import open_accounts
 from receiver import ENDLESS_BODY, HANG
 from sample import ANN
+from support import wait_until
 
 # A type of which the ledger has few events, and whose last event is far from the end.
 ASSETS = ("--event", "asset_created")
@@ -30,6 +33,47 @@ def test_filters_select_events_and_the_cursor_passes_the_others(cluster, receive
     )
     assert [event["data"]["accounts"][0]["account"] for event in events] == ["revenue:fees", "customers:ann", "customers:bob"]
     assert "unknown event type" in export(*receiver.options(), "--event", "transfer").run(exit_code=2)
+
+
+def test_an_account_gets_no_balance_or_order_of_another(receiver, export):
+    export(*receiver.options(), "--account", str(ANN)).run()
+    events = [event["data"] for event in receiver.events()]
+    for table in ("postings", "orders"):
+        assert {row["account_id"] for event in events for row in event.get(table, [])} == {str(ANN)}
+    trades = [row for event in events for row in event.get("trades", [])]
+    assert trades
+    for trade in trades:
+        own, other = ("buy", "sell") if trade["buyer_account_id"] == str(ANN) else ("sell", "buy")
+        assert trade[f"{own}er_account_id"] == str(ANN)
+        assert trade[f"{own}er_fee"] is not None
+        assert {value for column, value in trade.items() if column.startswith(other)} == {None}
+
+
+def test_a_payee_gets_its_voided_and_expired_holds(pytestconfig, tmp_path, receiver, export):
+    with Cluster(pytestconfig.getoption("binary"), tmp_path / "cluster", size=1) as cluster:
+        cluster.leader()
+        open_accounts(cluster)
+
+        def hold(payee, **terms):
+            transfer = {"debitAccountId": "bank", "creditAccountId": payee, "assetId": "GOLD", "amount": 5, "pending": True}
+            return cluster.submit(1, {"transfer": transfer | terms})[0]["id"]
+
+        def state(transfer_id):
+            return cluster.call(1, "QueryService/GetTransfer", {"transferId": transfer_id})["state"]
+
+        def deliveries():
+            receiver.requests.clear()
+            export(*receiver.options(), "--account=ann", "--event=pending_voided,pending_expired").run(endpoint)
+            assert not any("postings" in event["data"] for event in receiver.events())
+            return [(row["change"], row["credit_account"]) for it in receiver.events() for row in it["data"]["transactions"]]
+
+        endpoint = f"--endpoint={cluster.endpoints}"
+        holds = [hold("ann"), hold("bob")]
+        assert deliveries() == []
+        cluster.submit(1, *({"voidPending": {"transferId": it}} for it in holds))
+        expiring = hold("ann", expiresAfterSeconds=1)
+        wait_until(lambda: state(expiring) == "TRANSFER_STATE_EXPIRED", "the hold to expire")
+        assert deliveries() == [("voided", "ann"), ("expired", "ann")]
 
 
 def test_a_failed_delivery_is_retried_before_the_next(receiver, export):

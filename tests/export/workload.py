@@ -23,7 +23,7 @@ def prepare(cluster: Cluster) -> None:
     cluster.submit(1, {"assignSelfTradeGroup": {"accountId": str(LARGEST_ACCOUNT), "group": "DESK"}})
     cluster.submit(1, {"transaction": {"legs": [move(ANN, BOB, 1)], "force": True}})
     for asset, scale in ((COARSE, 0), (FINE, 12)):
-        cluster.submit(1, {"createAsset": {"assetId": asset, "code": f"SCALE{scale}", "scale": scale, "kind": "CURRENCY"}})
+        cluster.submit(1, {"createAsset": {"assetId": asset, "code": f"SCALE{scale}", "scale": scale, "kind": "SECURITY"}})
         cluster.submit(1, {"setAccountAsset": {"accountId": ANN, "assetId": asset, "balanceMax": str(LARGEST_AMOUNT)}})
         cluster.submit(1, *({"transfer": move(ISSUER, LARGEST_ACCOUNT, amount, asset)} for amount in (1, LARGEST_AMOUNT - 1)))
     transaction = {"legs": [move(ANN, BOB, 1)], "memo": MEMO, "metadata": [{"key": "note", "value": MEMO}]}

@@ -57,6 +57,8 @@ pub struct Catalog {
     pub markets: HashMap<u32, Market>,
     /// The currency of each item.
     pub currencies: HashMap<u32, u32>,
+    /// The payee of each pending transfer that the current batch releases, by the sequence of the releasing event.
+    pub payees: HashMap<u64, u64>,
     pub event_names: HashMap<Discriminant<Body>, String>,
 }
 
@@ -143,7 +145,7 @@ impl Catalog {
 }
 
 /// Runs queries concurrently, and returns their responses in order.
-async fn query_all<T>(queries: Vec<impl Future<Output = Result<T, ClientError>>>) -> Result<Vec<T>, ClientError> {
+pub async fn query_all<T>(queries: Vec<impl Future<Output = Result<T, ClientError>>>) -> Result<Vec<T>, ClientError> {
     stream::iter(queries).buffered(QUERIES_IN_FLIGHT).try_collect().await
 }
 

@@ -54,7 +54,8 @@ pub async fn export<S: Sink>(
     stop: impl Future<Output = ()>,
 ) -> Result<(), ExportError> {
     let until_end = options.until_end;
-    let source = Source { client, options, metrics, keeps_records: S::TAKES_RECORDS };
+    let source =
+        Source { client, options, metrics, keeps_records: S::TAKES_RECORDS, finds_payees: sink.requires_payees() };
     let stopping = CancellationToken::new();
     let stop_timeout = async {
         stop.await;

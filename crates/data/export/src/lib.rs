@@ -12,6 +12,7 @@ mod error;
 mod exporter;
 mod metrics;
 pub mod parquet;
+mod payees;
 pub mod postgres;
 mod rows;
 pub mod schema;

@@ -202,7 +202,8 @@ const TRANSACTIONS: Definition = table! {
     `voided` or `expired`.",
     debit_account_id: AccountId null = "The account that pays.",
     debit_account: Text null = "Its name.",
-    credit_account_id: AccountId null = "The account that receives. Null when a pending transfer is voided or expires.",
+    credit_account_id: AccountId null = "The account that receives. Null when a pending transfer is voided or expires, \
+    except in a webhook with `--account`.",
     credit_account: Text null = "Its name.",
     asset_id: Integer = "The asset.",
     asset: Text = "Its code.",

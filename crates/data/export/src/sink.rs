@@ -62,6 +62,11 @@ pub trait Sink: Send {
         1
     }
 
+    /// Returns whether the row of a voided or expired transfer must name its credit account, which costs a query.
+    fn requires_payees(&self) -> bool {
+        false
+    }
+
     /// Commits the rows that have waited long enough, or checks the connection. The exporter calls it about once a
     /// second while the ledger is idle.
     fn tick(&mut self) -> impl Future<Output = Result<(), SinkError>> + Send {

@@ -17,6 +17,7 @@ use crate::convert::convert;
 use crate::error::ExportError;
 use crate::exporter::Options;
 use crate::metrics::Metrics;
+use crate::payees;
 use crate::schema::SCHEMA_VERSION;
 use crate::sink::{Batch, Cursor, RecordMark, Sink};
 use crate::timeline::{Ancestry, ForkPoint, Timeline, first_retimed};
@@ -38,6 +39,8 @@ pub struct Source {
     pub metrics: Metrics,
     /// See [`Sink::TAKES_RECORDS`].
     pub keeps_records: bool,
+    /// See [`Sink::requires_payees`].
+    pub finds_payees: bool,
 }
 
 /// The consecutive batches after a cursor.
@@ -154,7 +157,7 @@ impl Source {
         found.map(Some).ok_or(ExportError::Diverged(mark.sequence))
     }
 
-    /// Returns the ledger's timelines, if the cluster reports them.
+    /// Returns the ledger's timelines.
     pub async fn timelines(&self) -> Result<Vec<Timeline>, ClientError> {
         Ok(Ancestry::query(&self.client, &[]).await?.timelines)
     }
@@ -299,6 +302,10 @@ impl Source {
                 continue;
             }
             catalog.learn(&message.records)?;
+            if self.finds_payees {
+                let payees = retry!(self, payees::of_released(&self.client, &message.records).await)?;
+                catalog.payees = payees.into_iter().collect();
+            }
             permit.send(loop {
                 cursor.track_names(after, catalog.names_as_of);
                 match convert(&catalog, &message.records, &cursor) {

@@ -5,7 +5,6 @@ use std::str::FromStr;
 
 use counterfoil_client::{Client, ClientError, api};
 use serde::{Deserialize, Serialize};
-use tonic::Code;
 
 /// A branch of the ledger's history: the stored form of [`api::Timeline`].
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -46,7 +45,7 @@ impl From<Timeline> for api::Timeline {
 /// The cluster's timelines, and how they relate to an export.
 #[derive(Debug, Default)]
 pub struct Ancestry {
-    /// Oldest first. Empty if the ledger has no events, or the node is older than version 0.3.0.
+    /// Oldest first. Empty if the ledger has no events.
     pub timelines: Vec<Timeline>,
     /// The last event that the ledger shares with the export's timelines, or `None` if they are unrelated.
     pub shared_sequence: Option<u64>,
@@ -55,14 +54,9 @@ pub struct Ancestry {
 impl Ancestry {
     pub async fn query(client: &Client, known: &[Timeline]) -> Result<Self, ClientError> {
         let known = known.iter().cloned().map(Into::into).collect();
-        match client.get_ancestry(api::GetAncestryRequest { known }).await {
-            Ok(response) => Ok(Self {
-                timelines: response.timelines.into_iter().map(Into::into).collect(),
-                shared_sequence: response.shared_sequence,
-            }),
-            Err(ClientError::Refused(refusal)) if refusal.code == Code::Unimplemented => Ok(Self::default()),
-            Err(error) => Err(error),
-        }
+        let response = client.get_ancestry(api::GetAncestryRequest { known }).await?;
+        let timelines = response.timelines.into_iter().map(Into::into).collect();
+        Ok(Self { timelines, shared_sequence: response.shared_sequence })
     }
 }
 

@@ -283,8 +283,8 @@ impl Sink for LogSink {
     }
 
     fn start(&mut self, cursor: &Cursor) -> Result<(), SinkError> {
-        let too_old = || SinkError::Fatal("a transparency log requires a cluster of version 0.3.0 or later".to_owned());
-        let timeline = cursor.timelines.last().ok_or_else(too_old)?.clone();
+        let is_empty = || SinkError::Fatal("failed to start the log: the ledger has no events".to_owned());
+        let timeline = cursor.timelines.last().ok_or_else(is_empty)?.clone();
         match &self.writer {
             Some(writer) if writer.timeline_id == timeline.timeline_id => {}
             // The destination may itself be an old copy, so the exporter cannot know that no signed event was discarded.

@@ -44,13 +44,14 @@ impl<'a> Command<'a> {
 impl Converter<'_> {
     pub(super) fn payment(&mut self, body: &Body, postings: &[api::Posting], command: &Command<'_>, date: Value<'_>) {
         // The end of a pending transfer names its accounts and its asset only in its postings.
+        let payee = self.catalog.payees.get(&self.sequence).copied();
         let ended = |change: LegChange, amount: u64| {
             let account = |is_side: fn(&&api::Posting) -> bool| postings.iter().find(is_side).map(|it| it.account_id);
             Some(api::LegChanged {
                 leg: 1,
                 change: change.into(),
                 debit_account_id: account(|it| it.hold < 0).unwrap_or_default(),
-                credit_account_id: account(|it| it.amount > 0).unwrap_or_default(),
+                credit_account_id: account(|it| it.amount > 0).or(payee).unwrap_or_default(),
                 asset_id: postings.first()?.asset_id,
                 amount,
                 ..api::LegChanged::default()

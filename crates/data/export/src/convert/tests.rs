@@ -247,7 +247,8 @@ fn a_change_in_value_has_an_offset_unless_it_stays_in_the_plant() {
         ..Default::default()
     };
     let sold = api::ValueChange { offset_account: api::ValueAccount::CostOfGoodsSold.into(), ..change(Traded, -3) };
-    let valued = api::StockValued { changes: vec![change(Supplied, 10), change(Consumed, -2), sold] };
+    let bought = api::ValueChange { offset_account: api::ValueAccount::GoodsReceived.into(), ..change(Supplied, 10) };
+    let valued = api::StockValued { changes: vec![bought, change(Consumed, -2), sold] };
     let item = api::DefineItem { asset_id: BOLT, currency_asset_id: USD, ..Default::default() };
     let events = [Body::ItemDefined(item), Body::StockValued(valued)].map(|body| (body, Vec::new()));
     assert_eq!(rows(events.to_vec(), Table::ValuePostings, "command_sequence"), ["8"; 5]);

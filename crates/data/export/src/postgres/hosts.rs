@@ -43,6 +43,17 @@ impl Candidate {
         Ok(hosts.into_iter().enumerate().map(candidate).collect())
     }
 
+    /// Returns whether the URL names this machine: a Unix socket, `localhost` or a loopback address.
+    pub fn is_local(&self) -> bool {
+        let is_local_host = match &self.host {
+            Host::Tcp(name) => {
+                name.eq_ignore_ascii_case("localhost") || name.parse().is_ok_and(|it: IpAddr| it.is_loopback())
+            }
+            Host::Unix(_) => true,
+        };
+        is_local_host && self.address.is_none_or(|address| address.is_loopback())
+    }
+
     /// Returns a configuration for each address of this host.
     pub async fn resolve(&self, shared: &Config) -> std::io::Result<Vec<Config>> {
         let mut config = without_hosts(shared);

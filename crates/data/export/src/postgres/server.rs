@@ -18,11 +18,17 @@ use super::hosts::Candidate;
 use super::{describe, is_retryable};
 use crate::SinkError;
 
+/// Explains a failed TLS handshake if the URL has no `sslmode`.
+const DEFAULT_MODE_HINT: &str = "A server beyond loopback must have a trusted certificate for its host name. Name its CA \
+    with sslrootcert=FILE in the URL, or choose a weaker sslmode there";
+
 /// A database and the credentials for it. It is displayed without the credentials.
 pub struct Server {
     config: Config,
     hosts: Vec<Candidate>,
     tls: MakeRustlsConnect,
+    /// Whether the server is verified although the URL has no `sslmode`.
+    is_verified_by_default: bool,
 }
 
 /// An open connection. Dropping it closes the socket, even if the server does not respond.
@@ -68,9 +74,10 @@ impl Server {
         if config.get_application_name().is_none() {
             config.application_name("counterfoil export");
         }
-        let (mode, tls) = tls.resolve()?;
+        let is_verified_by_default = tls.mode.is_none() && !hosts.iter().all(Candidate::is_local);
+        let (mode, tls) = tls.resolve(is_verified_by_default)?;
         config.ssl_mode(mode);
-        Ok(Self { config, hosts, tls })
+        Ok(Self { config, hosts, tls, is_verified_by_default })
     }
 
     /// Connects to the first address that accepts writes. Each address gets `connect_timeout`, or else `limit`.
@@ -95,7 +102,10 @@ impl Server {
                 }
             }
         }
-        let message = format!("failed to connect to PostgreSQL at {}", causes.join("; "));
+        let mut message = format!("failed to connect to PostgreSQL at {}", causes.join("; "));
+        if self.is_verified_by_default && message.contains("TLS handshake") {
+            message = format!("{message}. {DEFAULT_MODE_HINT}");
+        }
         Err(if is_fatal { SinkError::Fatal(message) } else { SinkError::Retryable(message) })
     }
 
@@ -149,13 +159,13 @@ impl TlsParameters {
         true
     }
 
-    fn resolve(self) -> Result<(SslMode, MakeRustlsConnect), String> {
+    fn resolve(self, is_verified_by_default: bool) -> Result<(SslMode, MakeRustlsConnect), String> {
         let uses_system_roots = self.roots.as_deref() == Some("system");
         let file = self.roots.filter(|_| !uses_system_roots).map(PathBuf::from);
         let roots = || tls::roots(file.as_deref());
         // As in libpq, a CA file makes the weaker modes check the issuer.
         let weak = || if file.is_some() { roots().map(Verification::Issuer) } else { Ok(Verification::None) };
-        let default = if uses_system_roots { "verify-full" } else { "prefer" };
+        let default = if uses_system_roots || is_verified_by_default { "verify-full" } else { "prefer" };
         let (mode, verification) = match self.mode.as_deref().unwrap_or(default) {
             "verify-full" => (SslMode::Require, Verification::Full(roots()?)),
             // Anyone can get a certificate from a public CA, so checking only the issuer would prove nothing.
@@ -193,6 +203,23 @@ mod tests {
             let server = Server::new(url, Some("fallback")).unwrap();
             assert_eq!(server.to_string(), text);
             assert_eq!(server.config.get_password(), Some(password.as_bytes()));
+        }
+    }
+
+    #[test]
+    fn a_server_beyond_loopback_requires_tls_unless_the_url_says_otherwise() {
+        for (address, mode) in [
+            ("db/books", SslMode::Require),
+            ("10.0.0.1/books", SslMode::Require),
+            ("localhost,db/books", SslMode::Require),
+            ("localhost/books?hostaddr=10.0.0.1", SslMode::Require),
+            ("db/books?sslmode=prefer", SslMode::Prefer),
+            ("db/books?sslmode=disable", SslMode::Disable),
+            ("localhost,127.0.0.1,[::1]/books", SslMode::Prefer),
+            ("/books?host=/run/postgresql", SslMode::Prefer),
+        ] {
+            let server = Server::new(&format!("postgresql://{address}"), None).unwrap();
+            assert_eq!(server.config.get_ssl_mode(), mode, "{address}");
         }
     }
 

@@ -5,13 +5,16 @@ use std::ops::Range;
 use chrono::{DateTime, NaiveDate, SecondsFormat};
 use serde_json::{Map, Value as Json, json};
 
-use crate::schema::{COMMON_COLUMNS, DECIMAL_SCALE, Table};
+use crate::schema::{COMMON_COLUMNS, DECIMAL_SCALE, Table, Type};
 use crate::{Batch, Rows, Value};
 
 /// The indexes of the common columns.
 const LINE: usize = 1;
 const TIME: usize = 2;
 const EVENT: usize = 3;
+
+/// The prefixes of the columns of `trades` that describe one side.
+const TRADE_SIDES: [&str; 2] = ["buy", "sell"];
 
 /// Selects the events to deliver. An event must match every list that is not empty.
 #[derive(Debug, Clone, Default)]
@@ -20,7 +23,8 @@ pub struct Filter {
     pub from_sequence: u64,
     /// Values of the `event` column.
     pub types: Vec<String>,
-    /// Account numbers, and account names. A name also matches the accounts below it.
+    /// Account numbers, and account names. A name also matches the accounts below it. Payloads omit the rows that
+    /// concern only other accounts, and the other side of a trade.
     pub accounts: Vec<String>,
 }
 
@@ -31,18 +35,43 @@ impl Filter {
     }
 
     fn matches_row(&self, rows: &Rows, row: usize) -> bool {
-        // The column after an account's number holds its name.
-        rows.row(row).zip(rows.row(row).skip(1)).any(|pair| {
-            let (Value::AccountId(id), name) = pair else { return false };
-            self.accounts.iter().any(|account| match (account.parse::<u64>(), name) {
-                (Ok(number), _) => number == id,
-                (_, Value::Text(name)) => {
-                    name.strip_prefix(account.as_str()).is_some_and(|rest| rest.is_empty() || rest.starts_with(':'))
-                }
-                _ => false,
-            })
+        account_columns(rows.table()).any(|column| self.matches_account(rows, row, column))
+    }
+
+    /// Returns whether the account in a column is selected. The next column holds its name.
+    fn matches_account(&self, rows: &Rows, row: usize, column: usize) -> bool {
+        let Value::AccountId(id) = rows.value(row, column) else { return false };
+        self.accounts.iter().any(|account| match (account.parse::<u64>(), rows.value(row, column + 1)) {
+            (Ok(number), _) => number == id,
+            (_, Value::Text(name)) => {
+                name.strip_prefix(account.as_str()).is_some_and(|rest| rest.is_empty() || rest.starts_with(':'))
+            }
+            _ => false,
         })
     }
+
+    fn shows_row(&self, rows: &Rows, row: usize) -> bool {
+        self.accounts.is_empty() || account_columns(rows.table()).next().is_none() || self.matches_row(rows, row)
+    }
+
+    /// Returns a value, or null if it belongs to the other side of a trade. Markets are anonymous.
+    fn redacted<'a>(&self, rows: &'a Rows, row: usize, column: usize) -> Value<'a> {
+        let columns = rows.table().columns();
+        let is_of = |side: &str, index: usize| columns[index].name.starts_with(side);
+        let is_hidden = |side: &str| {
+            is_of(side, column)
+                && !account_columns(Table::Trades).any(|it| is_of(side, it) && self.matches_account(rows, row, it))
+        };
+        if rows.table() == Table::Trades && !self.accounts.is_empty() && TRADE_SIDES.into_iter().any(is_hidden) {
+            return Value::Null;
+        }
+        rows.value(row, column)
+    }
+}
+
+/// Returns the indexes of the columns that hold an account's number.
+fn account_columns(table: Table) -> impl Iterator<Item = usize> {
+    table.columns().iter().enumerate().filter(|(_, column)| column.kind == Type::AccountId).map(|(index, _)| index)
 }
 
 /// All rows that have one sequence. There is at least one.
@@ -77,7 +106,7 @@ impl Event<'_> {
     }
 
     /// Returns the body of the request.
-    pub(super) fn payload(&self) -> String {
+    pub(super) fn payload(&self, filter: &Filter) -> String {
         let cursor = &self.batch.cursor;
         let mut data = json!({
             // A receiver of an earlier version can read every event that has one of its tables.
@@ -86,13 +115,18 @@ impl Event<'_> {
             "timeline_id": cursor.timeline_id_of(self.sequence),
             "sequence": self.sequence,
         });
-        for (rows, range) in self.batch.tables.iter().zip(&self.ranges).filter(|(_, range)| !range.is_empty()) {
+        for (rows, range) in self.batch.tables.iter().zip(&self.ranges) {
             let columns = rows.table().columns();
             let object = |row| -> Map<_, _> {
                 let indexes = [LINE].into_iter().chain(COMMON_COLUMNS..columns.len());
-                indexes.map(|index| (columns[index].name.to_owned(), to_json(rows.value(row, index)))).collect()
+                indexes
+                    .map(|index| (columns[index].name.to_owned(), to_json(filter.redacted(rows, row, index))))
+                    .collect()
             };
-            data[rows.table().name()] = range.clone().map(object).collect();
+            let shown: Vec<_> = range.clone().filter(|row| filter.shows_row(rows, *row)).map(object).collect();
+            if !shown.is_empty() {
+                data[rows.table().name()] = shown.into();
+            }
         }
         json!({"type": to_json(self.common(EVENT)), "timestamp": to_json(self.common(TIME)), "data": data}).to_string()
     }
@@ -122,7 +156,6 @@ fn to_json(value: Value<'_>) -> Json {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::schema::Type;
 
     #[test]
     fn decimals_are_exact_and_have_no_trailing_zeros() {

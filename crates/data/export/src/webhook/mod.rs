@@ -86,7 +86,7 @@ impl Sink for WebhookSink {
         }
         for event in events {
             let id = webhook_id(&batch.cursor, event.sequence);
-            if let Err(error) = self.endpoint.deliver(&id, event.payload()).await {
+            if let Err(error) = self.endpoint.deliver(&id, event.payload(&self.filter)).await {
                 // Save the cursor now, because after this error the exporter may exit, or back off for a long time.
                 self.delivered = at(done, Some(event.sequence));
                 self.save()?;
@@ -120,6 +120,10 @@ impl Sink for WebhookSink {
 
     fn first_sequence(&self) -> u64 {
         self.filter.from_sequence
+    }
+
+    fn requires_payees(&self) -> bool {
+        !self.filter.accounts.is_empty()
     }
 
     async fn tick(&mut self) -> Result<(), SinkError> {
