@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shutil
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -65,6 +66,10 @@ def test_a_held_cluster_refuses_a_program_that_needs_a_higher_level(binary: str,
         execute_in_session,
     ]
     with Cluster(binary, tmp_path, size=1, settings=["cluster.hold_level=5"]) as cluster:
+        # The launcher has formed the cluster without the settings.
+        cluster.kill()
+        shutil.rmtree(tmp_path / "node-1")
+        cluster.start()
         with Client(cluster.endpoints) as client:
             client.execute(m.CreateAccount(account_id=1))
         with Client(cluster.endpoints, api_level=6) as client:
