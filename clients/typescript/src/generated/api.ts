@@ -685,10 +685,10 @@ export interface ExactPriceInput {
 }
 
 /** The settings that a command sets to zero, false or empty, which removes a limit. Protobuf does not distinguish those
- * values from an omitted field. A command that has this message, even an empty one, keeps every other setting that is
- * zero, false or empty in the request. At API level 5, an omitted message counts as an empty one. */
+ * values from an omitted field. A command keeps every other setting that is zero, false or empty in the request, also
+ * if it omits this message. */
 export interface ClearedSettings {
-  /** Resets every setting that the command omits, as below API level 5. */
+  /** Resets every setting that the command omits. */
   all: boolean;
   /** For SetAccountAsset. */
   allowed: boolean;
@@ -735,10 +735,10 @@ export interface ClearedSettings {
 }
 
 /** The settings that a command sets to zero, false or empty, which removes a limit. Protobuf does not distinguish those
- * values from an omitted field. A command that has this message, even an empty one, keeps every other setting that is
- * zero, false or empty in the request. At API level 5, an omitted message counts as an empty one. */
+ * values from an omitted field. A command keeps every other setting that is zero, false or empty in the request, also
+ * if it omits this message. */
 export interface ClearedSettingsInput {
-  /** Resets every setting that the command omits, as below API level 5. */
+  /** Resets every setting that the command omits. */
   all?: boolean;
   /** For SetAccountAsset. */
   allowed?: boolean;
@@ -1154,8 +1154,7 @@ export interface OpenAccount {
    * separate. A segment must not be empty, start or end with a space, or contain control or invisible characters. The
    * name must not be a number. Names are case-sensitive, and are stored in Unicode normalization form C. */
   name: string;
-  /** Optional. Transfers and transactions can give an asset or expense account a debit balance, which is below zero.
-   * Below feature level 4, such an account is always an issuer. */
+  /** Optional. Transfers and transactions can give an asset or expense account a debit balance, which is below zero. */
   type?: AccountType;
   metadata: MetadataEntry[];
   /** The account's number. If 0, the ledger assigns a number above 10^12. */
@@ -1174,8 +1173,7 @@ export interface OpenAccountInput {
    * separate. A segment must not be empty, start or end with a space, or contain control or invisible characters. The
    * name must not be a number. Names are case-sensitive, and are stored in Unicode normalization form C. */
   name?: string;
-  /** Optional. Transfers and transactions can give an asset or expense account a debit balance, which is below zero.
-   * Below feature level 4, such an account is always an issuer. */
+  /** Optional. Transfers and transactions can give an asset or expense account a debit balance, which is below zero. */
   type?: Short<AccountType, "ACCOUNT_TYPE_">;
   metadata?: ReadonlyArray<MetadataEntryInput>;
   /** The account's number. If 0, the ledger assigns a number above 10^12. */
@@ -1193,7 +1191,7 @@ export interface DescribeAccount {
   accountId: bigint;
   /** The name, as in OpenAccount. An account that has a name cannot be given a different one. */
   name: string;
-  /** Below feature level 4, only an issuer can be an asset or expense account. */
+  /** The type, as in OpenAccount. */
   type?: AccountType;
   /** The entries to add or replace. An empty value removes the entry with that key. */
   metadata: MetadataEntry[];
@@ -1204,7 +1202,7 @@ export interface DescribeAccountInput {
   accountId?: bigint | string;
   /** The name, as in OpenAccount. An account that has a name cannot be given a different one. */
   name?: string;
-  /** Below feature level 4, only an issuer can be an asset or expense account. */
+  /** The type, as in OpenAccount. */
   type?: Short<AccountType, "ACCOUNT_TYPE_">;
   /** The entries to add or replace. An empty value removes the entry with that key. */
   metadata?: ReadonlyArray<MetadataEntryInput>;
@@ -1552,8 +1550,8 @@ export interface LegChanged {
 }
 
 /** The transaction in this record reversed an earlier transaction. There is one such event for each leg, and its fields
- * describe the earlier transaction. From feature level 4, if that transaction is itself a reversal, preceding events give
- * the lowered totals of its original. */
+ * describe the earlier transaction. If that transaction is itself a reversal, preceding events give the lowered totals
+ * of its original. */
 export interface LegReversed {
   originalId: string;
   leg: number;
@@ -1812,7 +1810,7 @@ export interface SetStockPolicy {
   itemId: number;
   /** The location that the policy applies to; 0 for the whole plant. */
   locationId: bigint;
-  /** The new policy. Leave unset, with `clear.all` at API level 5, to remove the policy. */
+  /** The new policy. Leave unset, with `clear.all`, to remove the policy. */
   policy?: StockPolicy;
   /** The settings to set to zero or to remove. It is never set in an event. */
   clear?: ClearedSettings;
@@ -1825,7 +1823,7 @@ export interface SetStockPolicyInput {
   itemId?: number | string;
   /** The location that the policy applies to; 0 for the whole plant. */
   locationId?: bigint | string;
-  /** The new policy. Leave unset, with `clear.all` at API level 5, to remove the policy. */
+  /** The new policy. Leave unset, with `clear.all`, to remove the policy. */
   policy?: StockPolicyInput;
   /** The settings to set to zero or to remove. It is never set in an event. */
   clear?: ClearedSettingsInput;
@@ -1870,7 +1868,7 @@ export interface SetWorkCentre {
   plantId: number;
   /** The work centre's name, as used in operations. */
   workCentre: string;
-  /** The new capacity. Leave unset, with `clear.all` at API level 5, to use the plant's working time. */
+  /** The new capacity. Leave unset, with `clear.all`, to use the plant's working time. */
   capacity?: Capacity;
   /** The settings to set to zero or to remove. It is never set in an event. */
   clear?: ClearedSettings;
@@ -1881,7 +1879,7 @@ export interface SetWorkCentreInput {
   plantId?: number;
   /** The work centre's name, as used in operations. */
   workCentre?: string;
-  /** The new capacity. Leave unset, with `clear.all` at API level 5, to use the plant's working time. */
+  /** The new capacity. Leave unset, with `clear.all`, to use the plant's working time. */
   capacity?: CapacityInput;
   /** The settings to set to zero or to remove. It is never set in an event. */
   clear?: ClearedSettingsInput;
@@ -1921,7 +1919,7 @@ export interface WorkCentre {
 
 /** Creates or redefines a plant. */
 export interface DefinePlant {
-  /** The plant's id. From feature level 4, 0 creates a plant with an unused id, which the result reports. */
+  /** The plant's id. 0 creates a plant with an unused id, which the result reports. */
   plantId: number;
   /** A unique name of 1 to 24 printable ASCII characters without spaces. */
   name: string;
@@ -1937,7 +1935,7 @@ export interface DefinePlant {
 
 /** Creates or redefines a plant. */
 export interface DefinePlantInput {
-  /** The plant's id. From feature level 4, 0 creates a plant with an unused id, which the result reports. */
+  /** The plant's id. 0 creates a plant with an unused id, which the result reports. */
   plantId?: number;
   /** A unique name of 1 to 24 printable ASCII characters without spaces. */
   name?: string;
@@ -2232,7 +2230,7 @@ export interface AdjustStock {
   lot: string;
   /** The reason: 1 to 24 printable ASCII characters without spaces. */
   reason: string;
-  /** Rejects a lot-tracked item without `lot`. API level 5 always does. */
+  /** Deprecated: it has no effect in a request. A lot-tracked item without `lot` is always rejected. */
   requireLot: boolean;
 }
 
@@ -2245,7 +2243,7 @@ export interface AdjustStockInput {
   lot?: string;
   /** The reason: 1 to 24 printable ASCII characters without spaces. */
   reason?: string;
-  /** Rejects a lot-tracked item without `lot`. API level 5 always does. */
+  /** Deprecated: it has no effect in a request. A lot-tracked item without `lot` is always rejected. */
   requireLot?: boolean;
 }
 
@@ -2259,7 +2257,7 @@ export interface CountStock {
   counted: bigint;
   lot: string;
   reason: string;
-  /** Rejects a lot-tracked item without `lot`. API level 5 always does. */
+  /** Deprecated: it has no effect in a request. A lot-tracked item without `lot` is always rejected. */
   requireLot: boolean;
 }
 
@@ -2273,7 +2271,7 @@ export interface CountStockInput {
   counted?: bigint;
   lot?: string;
   reason?: string;
-  /** Rejects a lot-tracked item without `lot`. API level 5 always does. */
+  /** Deprecated: it has no effect in a request. A lot-tracked item without `lot` is always rejected. */
   requireLot?: boolean;
 }
 
@@ -2378,7 +2376,7 @@ export interface SetWorkOrder {
   workOrderId: bigint;
   change?: WorkOrderChange;
   /** What happens to the issued materials that no finished unit has used, if the change ends the order. The default is
-   * REFUSE at API level 5, and SCRAP below it. */
+   * REFUSE. */
   unusedMaterials?: UnusedMaterials;
 }
 
@@ -2387,7 +2385,7 @@ export interface SetWorkOrderInput {
   workOrderId?: bigint;
   change?: Short<WorkOrderChange, "WORK_ORDER_CHANGE_">;
   /** What happens to the issued materials that no finished unit has used, if the change ends the order. The default is
-   * REFUSE at API level 5, and SCRAP below it. */
+   * REFUSE. */
   unusedMaterials?: Short<UnusedMaterials, "UNUSED_MATERIALS_">;
 }
 
@@ -2469,8 +2467,8 @@ export interface CompleteWorkOrder {
   loss: bigint;
   /** The lot number of the good units. If empty, lot-tracked goods are assigned a number. */
   lot: string;
-  /** What happens if the finished units require more material than has been issued, and the order does not backflush. The
-   * default is REFUSE at API level 5, and SKIP below it. */
+  /** What happens if the finished units require more material than has been issued, and the order does not backflush.
+   * The default is REFUSE. */
   missingIssues?: MissingIssues;
 }
 
@@ -2484,8 +2482,8 @@ export interface CompleteWorkOrderInput {
   loss?: bigint;
   /** The lot number of the good units. If empty, lot-tracked goods are assigned a number. */
   lot?: string;
-  /** What happens if the finished units require more material than has been issued, and the order does not backflush. The
-   * default is REFUSE at API level 5, and SKIP below it. */
+  /** What happens if the finished units require more material than has been issued, and the order does not backflush.
+   * The default is REFUSE. */
   missingIssues?: Short<MissingIssues, "MISSING_ISSUES_">;
 }
 
@@ -2891,7 +2889,8 @@ export interface ReceivePurchase {
   /** Without `receipt`: the event that brought the goods into stock. If unset, the newest unassigned receipts from the
    * purchase's supplier are assigned to it, those without a price first. */
   earlierReceiptSequence: bigint;
-  /** Rejects the command with RECEIPT_REQUIRED if that would be a choice among several receipts. API level 5 always does. */
+  /** Deprecated: it has no effect in a request. A choice among several receipts is always rejected with
+   * RECEIPT_REQUIRED. */
   refuseAmbiguous: boolean;
 }
 
@@ -2906,7 +2905,8 @@ export interface ReceivePurchaseInput {
   /** Without `receipt`: the event that brought the goods into stock. If unset, the newest unassigned receipts from the
    * purchase's supplier are assigned to it, those without a price first. */
   earlierReceiptSequence?: bigint;
-  /** Rejects the command with RECEIPT_REQUIRED if that would be a choice among several receipts. API level 5 always does. */
+  /** Deprecated: it has no effect in a request. A choice among several receipts is always rejected with
+   * RECEIPT_REQUIRED. */
   refuseAmbiguous?: boolean;
 }
 
@@ -3043,7 +3043,8 @@ export interface DeliveredLine {
 export interface DemandDelivered {
   /** Up to 10,000 lines, in the order in which they changed. */
   lines: DeliveredLine[];
-  /** The event that moved the goods. Below feature level 4, it is 0, and the lines are those of the whole record. */
+  /** The event that moved the goods. In an event from before feature level 4, it is 0, and the lines are those of the
+   * whole record. */
   movement: bigint;
 }
 
@@ -3152,8 +3153,7 @@ export interface ReturnPurchase {
   /** The quantity to return, up to the quantity received. */
   quantity: bigint;
   /** The lot to return, which may be blocked. The purchase must have delivered it. If empty, it is the purchase's only
-   * lot. From feature level 5, if no lot of the item is dated or blocked, the command also defaults to the next lot in
-   * issue order. Below feature level 4, any lot is accepted, and the default is the normal issue order. */
+   * lot. If no lot of the item is dated or blocked, the command also defaults to the next lot in issue order. */
   lot: string;
   /** The reason: 1 to 24 printable ASCII characters without spaces. */
   reason: string;
@@ -3167,8 +3167,7 @@ export interface ReturnPurchaseInput {
   /** The quantity to return, up to the quantity received. */
   quantity?: bigint;
   /** The lot to return, which may be blocked. The purchase must have delivered it. If empty, it is the purchase's only
-   * lot. From feature level 5, if no lot of the item is dated or blocked, the command also defaults to the next lot in
-   * issue order. Below feature level 4, any lot is accepted, and the default is the normal issue order. */
+   * lot. If no lot of the item is dated or blocked, the command also defaults to the next lot in issue order. */
   lot?: string;
   /** The reason: 1 to 24 printable ASCII characters without spaces. */
   reason?: string;
@@ -3225,9 +3224,8 @@ export interface UndoCompletion {
   scrap: bigint;
   /** The lost units to reverse. Units scrapped at an operation cannot be reversed. */
   loss: bigint;
-  /** The lot of the good units. The order must have made it. If empty, it is the order's only lot. From feature level
-   * 5, if no lot of the item is dated or blocked, the command also defaults to the next lot in issue order. Below
-   * feature level 4, any lot is accepted, and the default is the normal issue order. */
+  /** The lot of the good units. The order must have made it. If empty, it is the order's only lot. If no lot of the item
+   * is dated or blocked, the command also defaults to the next lot in issue order. */
   lot: string;
 }
 
@@ -3241,9 +3239,8 @@ export interface UndoCompletionInput {
   scrap?: bigint;
   /** The lost units to reverse. Units scrapped at an operation cannot be reversed. */
   loss?: bigint;
-  /** The lot of the good units. The order must have made it. If empty, it is the order's only lot. From feature level
-   * 5, if no lot of the item is dated or blocked, the command also defaults to the next lot in issue order. Below
-   * feature level 4, any lot is accepted, and the default is the normal issue order. */
+  /** The lot of the good units. The order must have made it. If empty, it is the order's only lot. If no lot of the item
+   * is dated or blocked, the command also defaults to the next lot in issue order. */
   lot?: string;
 }
 
@@ -3318,7 +3315,7 @@ export interface Disassemble {
   /** The product to disassemble. Its lot may be blocked. */
   product?: Material;
   /** Up to 512 recovered parts, with each item at most once. The products must contain them. A lot-tracked part without
-   * a lot number returns to the lot that it came from. Below feature level 4, it forms a new lot. */
+   * a lot number returns to the lot that it came from. */
   recovered: Material[];
   options?: DisassemblyOptions;
 }
@@ -3330,7 +3327,7 @@ export interface DisassembleInput {
   /** The product to disassemble. Its lot may be blocked. */
   product?: MaterialInput;
   /** Up to 512 recovered parts, with each item at most once. The products must contain them. A lot-tracked part without
-   * a lot number returns to the lot that it came from. Below feature level 4, it forms a new lot. */
+   * a lot number returns to the lot that it came from. */
   recovered?: ReadonlyArray<MaterialInput>;
   options?: DisassemblyOptionsInput;
 }
@@ -3423,8 +3420,8 @@ export interface ReceiptTerms {
   /** For goods that a customer returns: the sequence of the event that delivered them. The goods are valued at the cost
    * of that delivery. */
   deliverySequence: bigint;
-  /** Whether a return reopens the demand lines that its delivery filled, so that the goods are delivered again. The default
-   * is true at API level 5, and false below it. */
+  /** Whether a return reopens the demand lines that its delivery filled, so that the goods are delivered again. The
+   * default is true. */
   reopenDemand?: boolean;
 }
 
@@ -3440,8 +3437,8 @@ export interface ReceiptTermsInput {
   /** For goods that a customer returns: the sequence of the event that delivered them. The goods are valued at the cost
    * of that delivery. */
   deliverySequence?: bigint;
-  /** Whether a return reopens the demand lines that its delivery filled, so that the goods are delivered again. The default
-   * is true at API level 5, and false below it. */
+  /** Whether a return reopens the demand lines that its delivery filled, so that the goods are delivered again. The
+   * default is true. */
   reopenDemand?: boolean;
 }
 
@@ -4062,7 +4059,7 @@ export interface SetFeeTier {
   tier: string;
   /** The market to which the rates apply; 0 means every market for which the tier has no rates of its own. */
   marketId: number;
-  /** The new rates. Leave unset, with `clear.all` at API level 5, to remove them. */
+  /** The new rates. Leave unset, with `clear.all`, to remove them. */
   rates?: FeeRates;
   /** The fees per unit that replace the market's. They require `rates` and `market_id`. */
   unitFees?: UnitFees;
@@ -4076,7 +4073,7 @@ export interface SetFeeTierInput {
   tier?: string;
   /** The market to which the rates apply; 0 means every market for which the tier has no rates of its own. */
   marketId?: number | string;
-  /** The new rates. Leave unset, with `clear.all` at API level 5, to remove them. */
+  /** The new rates. Leave unset, with `clear.all`, to remove them. */
   rates?: FeeRatesInput;
   /** The fees per unit that replace the market's. They require `rates` and `market_id`. */
   unitFees?: UnitFeesInput;
@@ -4147,8 +4144,7 @@ export interface SetReferencePriceInput {
 /** Sets how a market's auctions end. */
 export interface SetAuctionRules {
   marketId: number;
-  /** The new rules. Leave unset, with `clear.all` at API level 5, to restore the defaults: up to three extensions, and no
-   * random end. */
+  /** The new rules. Leave unset, with `clear.all`, to restore the defaults: up to three extensions, and no random end. */
   rules?: AuctionRules;
   /** A secret random number from which the random delay of each auction's end is derived. Required if
    * `random_end_seconds` is set. Always 0 in events. */
@@ -4160,8 +4156,7 @@ export interface SetAuctionRules {
 /** Sets how a market's auctions end. */
 export interface SetAuctionRulesInput {
   marketId?: number | string;
-  /** The new rules. Leave unset, with `clear.all` at API level 5, to restore the defaults: up to three extensions, and no
-   * random end. */
+  /** The new rules. Leave unset, with `clear.all`, to restore the defaults: up to three extensions, and no random end. */
   rules?: AuctionRulesInput;
   /** A secret random number from which the random delay of each auction's end is derived. Required if
    * `random_end_seconds` is set. Always 0 in events. */
@@ -4337,9 +4332,9 @@ export interface CancelSessionAfter {
   sessionId: bigint;
   /** The timeout from now, up to 86,400 seconds. 0 disables the timer. */
   seconds: number;
-  /** Enables cancel on disconnect; allowed only in a session. The node renews the timer while the client responds. From
-   * feature level 4, the timer is a lease of this connection, and the orders that the connection enters for this
-   * account and `session_id` belong to the lease. */
+  /** Enables cancel on disconnect; allowed only in a session. The node renews the timer while the client responds. The
+   * timer is a lease of this connection, and the orders that the connection enters for this account and `session_id`
+   * belong to the lease. */
   whileConnected: boolean;
   /** Grants or renews this lease or, with 0 seconds, releases it and keeps its orders. Choose a random number below 2^63,
    * and send it again on a new connection to resume the lease. A lease with `session_id` 0 cancels only its own orders. */
@@ -4358,9 +4353,9 @@ export interface CancelSessionAfterInput {
   sessionId?: bigint;
   /** The timeout from now, up to 86,400 seconds. 0 disables the timer. */
   seconds?: number;
-  /** Enables cancel on disconnect; allowed only in a session. The node renews the timer while the client responds. From
-   * feature level 4, the timer is a lease of this connection, and the orders that the connection enters for this
-   * account and `session_id` belong to the lease. */
+  /** Enables cancel on disconnect; allowed only in a session. The node renews the timer while the client responds. The
+   * timer is a lease of this connection, and the orders that the connection enters for this account and `session_id`
+   * belong to the lease. */
   whileConnected?: boolean;
   /** Grants or renews this lease or, with 0 seconds, releases it and keeps its orders. Choose a random number below 2^63,
    * and send it again on a new connection to resume the lease. A lease with `session_id` 0 cancels only its own orders. */
@@ -4639,7 +4634,7 @@ export interface SessionError {
 export interface Command {
   /** The idempotency key, chosen by the client: either a binary id of 16 bytes, not all zero, or a text key of 1 to 128
    * bytes of UTF-8. The ledger derives a 16-byte id from a text key; a key of exactly 16 bytes is its own id. Every
-   * request field that refers to a command by id also accepts its text key. Text keys require feature level 3.
+   * request field that refers to a command by id also accepts its text key.
    *
    * The key must be permanently unique within its scope. The scopes are transfers and transactions, administrative
    * commands, production commands, and the trading commands of each account. The key is also the transfer id of a
@@ -4762,7 +4757,7 @@ export interface Command {
 export interface CommandInput {
   /** The idempotency key, chosen by the client: either a binary id of 16 bytes, not all zero, or a text key of 1 to 128
    * bytes of UTF-8. The ledger derives a 16-byte id from a text key; a key of exactly 16 bytes is its own id. Every
-   * request field that refers to a command by id also accepts its text key. Text keys require feature level 3.
+   * request field that refers to a command by id also accepts its text key.
    *
    * The key must be permanently unique within its scope. The scopes are transfers and transactions, administrative
    * commands, production commands, and the trading commands of each account. The key is also the transfer id of a
@@ -4903,29 +4898,31 @@ export interface SetKeyWindowInput {
 
 /** Creates an asset. */
 export interface CreateAsset {
-  /** The asset's id. From feature level 4, 0 creates an asset with an unused id, which the result reports. */
+  /** The asset's id. 0 creates an asset with an unused id, which the result reports. */
   assetId: number;
   /** A unique code of 1 to 24 printable ASCII characters without spaces, such as "USD" or "BOLT-M6". */
   code: string;
-  /** The number of decimal places, 0 to 12. */
+  /** The number of decimal places, 0 to 12. It is permanent. A currency requires at least 1, unless its code is that of an
+   * ISO 4217 currency without a minor unit, such as JPY. */
   scale: number;
   kind?: AssetKind;
 }
 
 /** Creates an asset. */
 export interface CreateAssetInput {
-  /** The asset's id. From feature level 4, 0 creates an asset with an unused id, which the result reports. */
+  /** The asset's id. 0 creates an asset with an unused id, which the result reports. */
   assetId?: number;
   /** A unique code of 1 to 24 printable ASCII characters without spaces, such as "USD" or "BOLT-M6". */
   code?: string;
-  /** The number of decimal places, 0 to 12. */
+  /** The number of decimal places, 0 to 12. It is permanent. A currency requires at least 1, unless its code is that of an
+   * ISO 4217 currency without a minor unit, such as JPY. */
   scale?: number;
   kind?: Short<AssetKind, "ASSET_KIND_">;
 }
 
 /** Creates an account without a name. See OpenAccount for named accounts. */
 export interface CreateAccount {
-  /** The account's id. From feature level 4, 0 creates an account with an unused id, which the result reports. */
+  /** The account's id. 0 creates an account with an unused id, which the result reports. */
   accountId: bigint;
   /** Whether the account is an issuer. An issuer may go below zero in every asset, which is how value enters the ledger. */
   issuer: boolean;
@@ -4937,7 +4934,7 @@ export interface CreateAccount {
 
 /** Creates an account without a name. See OpenAccount for named accounts. */
 export interface CreateAccountInput {
-  /** The account's id. From feature level 4, 0 creates an account with an unused id, which the result reports. */
+  /** The account's id. 0 creates an account with an unused id, which the result reports. */
   accountId?: bigint;
   /** Whether the account is an issuer. An issuer may go below zero in every asset, which is how value enters the ledger. */
   issuer?: boolean;
@@ -4965,15 +4962,15 @@ export interface SetAccountStateInput {
   lift?: boolean;
 }
 
-/** Sets an account's credit limit for one asset, and whether the account may receive the asset. At API level 5, an
- * omitted setting keeps its value. The event has the resulting `allowed` and `credit_limit`. */
+/** Sets an account's credit limit for one asset, and whether the account may receive the asset. An omitted setting keeps
+ * its value. The event has the resulting `allowed` and `credit_limit`. */
 export interface SetAccountAsset {
   accountId: bigint;
   assetId: number;
   /** Whether the account may receive the asset. Applies only to restricted accounts. */
   allowed: boolean;
   /** The amount by which the available balance may go below zero. For an issuer, and for an asset or expense account, 0
-   * means no limit unless `may_issue` is false. Below feature level 4, an issuer's limit has no effect. */
+   * means no limit unless `may_issue` is false. */
   creditLimit: bigint;
   /** True lets the account go below zero in this asset without a limit. False limits any account to `credit_limit`, even
    * if that is 0. */
@@ -4981,22 +4978,22 @@ export interface SetAccountAsset {
   /** The highest balance that the account may reach, as credits minus debits. 0 keeps an asset account from being
    * overdrawn. Open orders and holds that would credit the account count. */
   balanceMax?: bigint;
-  /** Removes `may_issue` and `balance_max` if they are omitted. By default, they are kept. Without `clear`, it also resets
-   * an omitted `allowed` and `credit_limit` at API level 5. */
+  /** Removes `may_issue` and `balance_max` if they are omitted. By default, they are kept. Without `clear`, it also
+   * resets an omitted `allowed` and `credit_limit`. */
   resetOmitted: boolean;
   /** The settings to set to zero or false. It is never set in an event. */
   clear?: ClearedSettings;
 }
 
-/** Sets an account's credit limit for one asset, and whether the account may receive the asset. At API level 5, an
- * omitted setting keeps its value. The event has the resulting `allowed` and `credit_limit`. */
+/** Sets an account's credit limit for one asset, and whether the account may receive the asset. An omitted setting keeps
+ * its value. The event has the resulting `allowed` and `credit_limit`. */
 export interface SetAccountAssetInput {
   accountId?: bigint | string;
   assetId?: number | string;
   /** Whether the account may receive the asset. Applies only to restricted accounts. */
   allowed?: boolean;
   /** The amount by which the available balance may go below zero. For an issuer, and for an asset or expense account, 0
-   * means no limit unless `may_issue` is false. Below feature level 4, an issuer's limit has no effect. */
+   * means no limit unless `may_issue` is false. */
   creditLimit?: bigint;
   /** True lets the account go below zero in this asset without a limit. False limits any account to `credit_limit`, even
    * if that is 0. */
@@ -5004,8 +5001,8 @@ export interface SetAccountAssetInput {
   /** The highest balance that the account may reach, as credits minus debits. 0 keeps an asset account from being
    * overdrawn. Open orders and holds that would credit the account count. */
   balanceMax?: bigint;
-  /** Removes `may_issue` and `balance_max` if they are omitted. By default, they are kept. Without `clear`, it also resets
-   * an omitted `allowed` and `credit_limit` at API level 5. */
+  /** Removes `may_issue` and `balance_max` if they are omitted. By default, they are kept. Without `clear`, it also
+   * resets an omitted `allowed` and `credit_limit`. */
   resetOmitted?: boolean;
   /** The settings to set to zero or false. It is never set in an event. */
   clear?: ClearedSettingsInput;
@@ -5013,7 +5010,7 @@ export interface SetAccountAssetInput {
 
 /** Creates a market. */
 export interface CreateMarket {
-  /** The market's id. From feature level 4, 0 creates a market with an unused id, which the result reports. */
+  /** The market's id. 0 creates a market with an unused id, which the result reports. */
   marketId: number;
   /** A unique symbol of 1 to 24 printable ASCII characters without spaces, such as "AAPL/USD". */
   symbol: string;
@@ -5021,11 +5018,11 @@ export interface CreateMarket {
   baseAssetId: number;
   /** The asset in which prices are quoted and trades are paid. */
   quoteAssetId: number;
-  /** The tick size: prices must be multiples of it. A price is in quote units per whole unit of the base asset.
-   * At API level 5, it defaults to 1. */
+  /** The tick size: prices must be multiples of it. A price is in quote units per whole unit of the base asset. It
+   * defaults to 1. */
   tick: bigint;
   /** The lot size: quantities must be multiples of it. If tick × lot is not a multiple of 10^s, where s is the base
-   * asset's scale, the notional of a trade may be rounded (see docs/guides/trading.md). At API level 5, it defaults to 1. */
+   * asset's scale, the notional of a trade may be rounded (see docs/guides/trading.md). It defaults to 1. */
   lot: bigint;
   /** The maker's fee rate, in hundredths of a basis point (10^-6) of the notional. A negative rate is a rebate. */
   makerFee: number;
@@ -5033,22 +5030,20 @@ export interface CreateMarket {
   takerFee: number;
   /** The account that collects the fees. */
   feeAccountId: bigint;
-  /** The maximum quantity of one order. At API level 5, it defaults to the largest quantity. */
+  /** The maximum quantity of one order. It defaults to the largest quantity. */
   quantityMax: bigint;
-  /** The maximum notional (price × quantity) of one order, in quote units. At API level 5, it defaults to the largest
-   * amount. */
+  /** The maximum notional (price × quantity) of one order, in quote units. It defaults to the largest amount. */
   notionalMax: bigint;
   /** The initial trading phase. Defaults to continuous trading. */
   phase?: Phase;
   /** The decimal places that prices have beyond those of the quote asset. With 3 and dollars in cents, 108345 is the
-   * price 1.08345. It is permanent, and adds to each asset's scale to at most 12. Only a client that sends the header
-   * `counterfoil-fine-prices: 1` can send or receive the prices of such a market. */
+   * price 1.08345. It is permanent, and adds to each asset's scale to at most 12. */
   priceDecimals: number;
 }
 
 /** Creates a market. */
 export interface CreateMarketInput {
-  /** The market's id. From feature level 4, 0 creates a market with an unused id, which the result reports. */
+  /** The market's id. 0 creates a market with an unused id, which the result reports. */
   marketId?: number;
   /** A unique symbol of 1 to 24 printable ASCII characters without spaces, such as "AAPL/USD". */
   symbol?: string;
@@ -5056,11 +5051,11 @@ export interface CreateMarketInput {
   baseAssetId?: number | string;
   /** The asset in which prices are quoted and trades are paid. */
   quoteAssetId?: number | string;
-  /** The tick size: prices must be multiples of it. A price is in quote units per whole unit of the base asset.
-   * At API level 5, it defaults to 1. */
+  /** The tick size: prices must be multiples of it. A price is in quote units per whole unit of the base asset. It
+   * defaults to 1. */
   tick?: bigint;
   /** The lot size: quantities must be multiples of it. If tick × lot is not a multiple of 10^s, where s is the base
-   * asset's scale, the notional of a trade may be rounded (see docs/guides/trading.md). At API level 5, it defaults to 1. */
+   * asset's scale, the notional of a trade may be rounded (see docs/guides/trading.md). It defaults to 1. */
   lot?: bigint;
   /** The maker's fee rate, in hundredths of a basis point (10^-6) of the notional. A negative rate is a rebate. */
   makerFee?: number;
@@ -5068,16 +5063,14 @@ export interface CreateMarketInput {
   takerFee?: number;
   /** The account that collects the fees. */
   feeAccountId?: bigint | string;
-  /** The maximum quantity of one order. At API level 5, it defaults to the largest quantity. */
+  /** The maximum quantity of one order. It defaults to the largest quantity. */
   quantityMax?: bigint;
-  /** The maximum notional (price × quantity) of one order, in quote units. At API level 5, it defaults to the largest
-   * amount. */
+  /** The maximum notional (price × quantity) of one order, in quote units. It defaults to the largest amount. */
   notionalMax?: bigint;
   /** The initial trading phase. Defaults to continuous trading. */
   phase?: Short<Phase, "PHASE_">;
   /** The decimal places that prices have beyond those of the quote asset. With 3 and dollars in cents, 108345 is the
-   * price 1.08345. It is permanent, and adds to each asset's scale to at most 12. Only a client that sends the header
-   * `counterfoil-fine-prices: 1` can send or receive the prices of such a market. */
+   * price 1.08345. It is permanent, and adds to each asset's scale to at most 12. */
   priceDecimals?: number;
 }
 
@@ -5122,11 +5115,11 @@ export interface SetMarketScheduleInput {
 }
 
 /** Replaces a market's calendar and schedule. The market moves to its scheduled phase now, unless it is suspended or was
- * halted manually. Without `calendar` and `changes`, the command removes both, which requires `clear.all` at API level 5. */
+ * halted manually. Without `calendar` and `changes`, the command removes both, which requires `clear.all`. */
 export interface SetTradingHours {
   marketId: number;
   /** A fixed schedule of up to 4,096 phase changes, in strictly ascending order of time. The last change that is not in
-   * the future gives the current phase. From feature level 4, leave it empty: the ledger then follows `calendar`. */
+   * the future gives the current phase. If it is empty, the ledger follows `calendar`. */
   changes: PhaseChange[];
   /** The trading hours. They also define the trading day of the market's statistics. */
   calendar?: TradingCalendar;
@@ -5135,11 +5128,11 @@ export interface SetTradingHours {
 }
 
 /** Replaces a market's calendar and schedule. The market moves to its scheduled phase now, unless it is suspended or was
- * halted manually. Without `calendar` and `changes`, the command removes both, which requires `clear.all` at API level 5. */
+ * halted manually. Without `calendar` and `changes`, the command removes both, which requires `clear.all`. */
 export interface SetTradingHoursInput {
   marketId?: number | string;
   /** A fixed schedule of up to 4,096 phase changes, in strictly ascending order of time. The last change that is not in
-   * the future gives the current phase. From feature level 4, leave it empty: the ledger then follows `calendar`. */
+   * the future gives the current phase. If it is empty, the ledger follows `calendar`. */
   changes?: ReadonlyArray<PhaseChangeInput>;
   /** The trading hours. They also define the trading day of the market's statistics. */
   calendar?: TradingCalendarInput;
@@ -5162,8 +5155,7 @@ export interface PhaseChangeInput {
 /** Sets a market's price bands, which limit how far from a reference price an order may trade. */
 export interface SetPriceBands {
   marketId: number;
-  /** The new price bands. At API level 5, an omitted setting keeps its value, and below it the setting is removed. The
-   * event has the resulting bands. */
+  /** The new price bands. An omitted setting keeps its value. The event has the resulting bands. */
   bands?: PriceBands;
   /** The settings to remove. It is never set in an event. */
   clear?: ClearedSettings;
@@ -5172,8 +5164,7 @@ export interface SetPriceBands {
 /** Sets a market's price bands, which limit how far from a reference price an order may trade. */
 export interface SetPriceBandsInput {
   marketId?: number | string;
-  /** The new price bands. At API level 5, an omitted setting keeps its value, and below it the setting is removed. The
-   * event has the resulting bands. */
+  /** The new price bands. An omitted setting keeps its value. The event has the resulting bands. */
   bands?: PriceBandsInput;
   /** The settings to remove. It is never set in an event. */
   clear?: ClearedSettingsInput;
@@ -5207,8 +5198,7 @@ export interface PriceBandsInput {
 export interface SetTradingLimits {
   accountId: bigint;
   assetId: number;
-  /** The new limits. At API level 5, an omitted limit keeps its value, and below it the limit is removed. The event has
-   * the resulting limits. */
+  /** The new limits. An omitted limit keeps its value. The event has the resulting limits. */
   limits?: TradingLimits;
   /** The limits to remove. It is never set in an event. */
   clear?: ClearedSettings;
@@ -5218,8 +5208,7 @@ export interface SetTradingLimits {
 export interface SetTradingLimitsInput {
   accountId?: bigint | string;
   assetId?: number | string;
-  /** The new limits. At API level 5, an omitted limit keeps its value, and below it the limit is removed. The event has
-   * the resulting limits. */
+  /** The new limits. An omitted limit keeps its value. The event has the resulting limits. */
   limits?: TradingLimitsInput;
   /** The limits to remove. It is never set in an event. */
   clear?: ClearedSettingsInput;
@@ -5291,7 +5280,7 @@ export interface TransferInput {
 export interface PostPending {
   /** The pending transfer's id. */
   transferId: string;
-  /** The amount to settle. The rest of the reservation is released. Below API level 5, 0 settles the full amount. */
+  /** The amount to settle. The rest of the reservation is released. 0 is refused, unless `full_amount` is set. */
   amount: bigint;
   /** Settles the full amount, in place of `amount`. JSON and the Python client set it if `amount` is omitted. */
   fullAmount: boolean;
@@ -5303,7 +5292,7 @@ export interface PostPendingInput {
   transferId?: string;
   /** A text key, instead of `transferId`. */
   transferKey?: string;
-  /** The amount to settle. The rest of the reservation is released. Below API level 5, 0 settles the full amount. */
+  /** The amount to settle. The rest of the reservation is released. 0 is refused, unless `full_amount` is set. */
   amount?: bigint;
   /** Settles the full amount, in place of `amount`. JSON and the Python client set it if `amount` is omitted. */
   fullAmount?: boolean;
@@ -5381,14 +5370,13 @@ export interface NewOrder {
   stopLimitPrice: bigint;
   /** Like `stop_limit_price`, but the open quantity is re-entered as a market order with this worst price. */
   stopWorstPrice: bigint;
-  /** Like `trail`, but the distance is in millionths of the best price since entry, below 1,000,000. Requires feature
-   * level 3. */
+  /** Like `trail`, but the distance is in millionths of the best price since entry, below 1,000,000. */
   trailRate: number;
   /** For a trailing stop: trailing starts only after a trade at or above this price (sell), or at or below it (buy). 0
-   * starts immediately. Requires feature level 3. */
+   * starts immediately. */
   activationPrice: bigint;
   /** A tag below 2^63 that the client chooses; 0 for none. CancelSessionAfter with the same `session_id` cancels the
-   * order when its timer fires. Requires feature level 3. */
+   * order when its timer fires. */
   sessionId: bigint;
   /** Sets `expires_at` to this long after the leader receives the command; 0 for none. A retry keeps the original
    * expiry time. Events and queries report only `expires_at`. */
@@ -5448,14 +5436,13 @@ export interface NewOrderInput {
   stopLimitPrice?: bigint;
   /** Like `stop_limit_price`, but the open quantity is re-entered as a market order with this worst price. */
   stopWorstPrice?: bigint;
-  /** Like `trail`, but the distance is in millionths of the best price since entry, below 1,000,000. Requires feature
-   * level 3. */
+  /** Like `trail`, but the distance is in millionths of the best price since entry, below 1,000,000. */
   trailRate?: number;
   /** For a trailing stop: trailing starts only after a trade at or above this price (sell), or at or below it (buy). 0
-   * starts immediately. Requires feature level 3. */
+   * starts immediately. */
   activationPrice?: bigint;
   /** A tag below 2^63 that the client chooses; 0 for none. CancelSessionAfter with the same `session_id` cancels the
-   * order when its timer fires. Requires feature level 3. */
+   * order when its timer fires. */
   sessionId?: bigint;
   /** Sets `expires_at` to this long after the leader receives the command; 0 for none. A retry keeps the original
    * expiry time. Events and queries report only `expires_at`. */
@@ -5484,9 +5471,8 @@ export interface CancelAllAfter {
   seconds: number;
   /** Enables cancel on disconnect; allowed only in a session. The node renews the timer while the client responds. The
    * orders are therefore cancelled if the client, the connection or the node fails and no other session renews the
-   * timer. From feature level 3, the command acts as CancelSessionAfter with `session_id` 0, and does not set the
-   * dead man's switch. The next CancelAllAfter for the account in the same session
-   * replaces this setting. */
+   * timer. The command acts as CancelSessionAfter with `session_id` 0, and does not set the dead man's switch. The next
+   * CancelAllAfter for the account in the same session replaces this setting. */
   whileConnected: boolean;
 }
 
@@ -5499,9 +5485,8 @@ export interface CancelAllAfterInput {
   seconds?: number;
   /** Enables cancel on disconnect; allowed only in a session. The node renews the timer while the client responds. The
    * orders are therefore cancelled if the client, the connection or the node fails and no other session renews the
-   * timer. From feature level 3, the command acts as CancelSessionAfter with `session_id` 0, and does not set the
-   * dead man's switch. The next CancelAllAfter for the account in the same session
-   * replaces this setting. */
+   * timer. The command acts as CancelSessionAfter with `session_id` 0, and does not set the dead man's switch. The next
+   * CancelAllAfter for the account in the same session replaces this setting. */
   whileConnected?: boolean;
 }
 
@@ -5565,7 +5550,7 @@ export interface ReplaceOrderInput {
   limitPrice?: bigint;
 }
 
-/** Like ReplaceOrder, but can also change the stop price of a waiting order. Requires feature level 3. */
+/** Like ReplaceOrder, but can also change the stop price of a waiting order. */
 export interface AmendOrder {
   accountId: bigint;
   order?: OrderReference;
@@ -5577,7 +5562,7 @@ export interface AmendOrder {
   stopPrice: bigint;
 }
 
-/** Like ReplaceOrder, but can also change the stop price of a waiting order. Requires feature level 3. */
+/** Like ReplaceOrder, but can also change the stop price of a waiting order. */
 export interface AmendOrderInput {
   accountId?: bigint | string;
   order?: OrderReferenceInput;
@@ -5680,8 +5665,8 @@ export interface CommandResult {
   pastDates: string[];
   /** For a mass quote: the result for each side that it names, in its order. */
   quotes: QuoteResult[];
-  /** For a rejection that a balance or a limit caused: the values that the ledger compared. Below feature level 4, only
-   * the first response has them. */
+  /** For a rejection that a balance or a limit caused: the values that the ledger compared. A retry of a command that
+   * was executed before feature level 4 does not have them. */
   figures?: RejectionFigures;
 }
 
@@ -6280,7 +6265,7 @@ export interface Market {
   priceDecimals: number;
   /** The fees per unit and the bounds of an order's fee; unset if the market has none. */
   unitFees?: UnitFees;
-  /** The cause of the current phase; unspecified if the phase has not been set at feature level 4. */
+  /** The cause of the current phase; unspecified if the phase was last set before feature level 4. */
   phaseSetBy?: PhaseSetter;
   /** The minimum notional of an order; 0 for none. */
   notionalMin: bigint;
@@ -6312,8 +6297,8 @@ export interface Order {
   status?: OrderStatus;
   /** The total quantity, excluding any quantity removed by self-trade prevention. */
   quantity: bigint;
-  /** The filled quantity. Like `filled_notional` and `fees`, it follows the cancellation or correction of a trade, from
-   * feature level 4. An open order's `quantity` then changes by as much, so that `open` stays. */
+  /** The filled quantity. Like `filled_notional` and `fees`, it follows the cancellation or correction of a trade. An
+   * open order's `quantity` then changes by as much, so that `open` stays. */
   filled: bigint;
   open: bigint;
   limitPrice?: bigint;
@@ -6671,7 +6656,7 @@ export interface GetCallerResponse {
   prefixes: NamePrefix[];
   /** Whether `server.strict_command_ids` restricts the ids of principals that have no role over everything. */
   strictCommandIds: boolean;
-  /** Those of `rights` and `inherited_rights` that keep their permissions of feature level 3. */
+  /** Deprecated: empty from feature level 6, where a role has the same permissions whenever it was granted. */
   grandfatheredRights: Right[];
   /** The names of the principals that stand for the caller's groups at the identity provider. `inherited_rights` includes
    * their roles. */
@@ -6722,7 +6707,7 @@ export interface Principal {
   tokens: Token[];
   /** The name prefixes that `rights` refers to. */
   prefixes: NamePrefix[];
-  /** Those of `rights` that keep their permissions of feature level 3, until they are revoked. */
+  /** Deprecated: empty from feature level 6, where a role has the same permissions whenever it was granted. */
   grandfatheredRights: Right[];
   /** Absent if the principal has only the limits of the node's configuration. */
   rateLimits?: RateLimits;
@@ -6759,7 +6744,7 @@ export interface ListAuditTrailResponse {
   position?: Position;
   /** The names of the principals that the records refer to by id. */
   principals: PrincipalLabel[];
-  /** False if the node runs an older version, which ignores the request's filters. */
+  /** Deprecated: always true. */
   filtersSupported: boolean;
 }
 
@@ -7062,8 +7047,8 @@ export interface GetTrialBalanceRequestInput {
   /** Adds the value of stock, if the caller may read everything. Its rows have no account number, and are named after
    * the plant's id and a ValueAccount, such as "stock:1:inventory". */
   includeStockValue?: boolean;
-  /** Whether an income statement also omits each unmarked entry that empties revenue and expense accounts into equity. This
-   * can mistake a correction for a closing entry. Always true below API level 5. */
+  /** Whether an income statement also omits each unmarked entry that empties revenue and expense accounts into equity.
+   * This can mistake a correction for a closing entry. */
   inferClosingEntries?: boolean;
   /** Whether an income statement counts all closing entries, and so shows the amounts that are not yet closed. It takes
    * precedence over `infer_closing_entries`. */
@@ -7209,8 +7194,7 @@ export interface GetBackupStatusResponse {
   alarm: string;
   /** The backup tasks in progress on this node: an incremental backup, another task, or both. Empty if idle. */
   work: string;
-  /** The bytes transferred so far by those tasks. Only stubs that you generate from the .proto files call this field
-   * `work_byte_count`, because Java's accessors of `work` and `work_bytes` would collide. */
+  /** The bytes transferred so far by those tasks. Its name in JSON is `workBytes`. */
   workBytes: bigint;
   /** The latest unresolved backup error on this node. If there is none, this is the latest such error on another node,
    * with that node's id in the text. An incremental backup's error is resolved when a later backup succeeds on any node.
@@ -7299,8 +7283,7 @@ export interface Member {
   /** The offset of the member's wall clock from cluster time, in milliseconds; positive if the clock is ahead. Unset if
    * the responding node has no recent measurement. */
   clockOffsetMs?: bigint;
-  /** Whether the member is reachable and its log lags by no more than the tolerated time. Reported only by the leader,
-   * from version 0.4.0. */
+  /** Whether the member is reachable and its log lags by no more than the tolerated time. Reported only by the leader. */
   inSync?: boolean;
 }
 
@@ -7368,8 +7351,7 @@ export interface Figures {
   logSyncMaxUs: bigint;
   /** The total duration of all fsyncs, in microseconds. */
   logSyncTotalUs: bigint;
-  /** The number of periods without a leader that ended in the last hour, up to 1,000. Always 0 from nodes of version
-   * 0.1.0. */
+  /** The number of periods without a leader that ended in the last hour, up to 1,000. */
   leaderlessLastHour: bigint;
 }
 
@@ -7384,7 +7366,7 @@ export interface Load {
   /** The number of completed calls, with any status. */
   calls: bigint;
   /** The number of calls counted in `calls` that failed with a server error: the node was overloaded, had no leader or
-   * timed out. From version 0.4.0, it omits GetStatus and GetBackupStatus. */
+   * timed out. It omits GetStatus and GetBackupStatus. */
   failedCalls: bigint;
   /** The number of open gRPC client connections. */
   connections: bigint;
@@ -7444,7 +7426,7 @@ export interface GetStatusResponse {
   repair?: Repair;
   /** The feature level that the cluster runs at. */
   featureLevel: number;
-  /** The newest feature level that the responding node supports. */
+  /** The newest feature level that the responding node supports, or its `cluster.hold_level` if that is lower. */
   featureLevelKnown: number;
   /** The nodes that should belong to the cluster but are missing, as seen by the responding node. */
   absent: AbsentNode[];
@@ -7455,14 +7437,13 @@ export interface GetStatusResponse {
    * terms. */
   terms: TermLeader[];
   load?: Load;
-  /** The commit from which the responding node was built, or `unknown`. Empty from nodes of version 0.1.0. */
+  /** The commit from which the responding node was built, or `unknown`. */
   commit: string;
-  /** The responding node's cluster time. Nodes of version 0.1.0 do not set this field. */
+  /** The responding node's cluster time. */
   clock?: ClockStatus;
-  /** The responding node's security settings. Nodes before version 0.3.0 do not set this field. */
+  /** The responding node's security settings. */
   security?: SecurityStatus;
-  /** The responding node's current conditions. Nodes before version 0.4.0 do not set this field, which does not mean
-   * that they are healthy. */
+  /** The responding node's current conditions. */
   health?: Health;
 }
 
@@ -8201,7 +8182,7 @@ export interface OrderState {
   latestKey: string;
   /** The sum of price × quantity over the fills that stand, without rounding, as a decimal integer. */
   filledValue: string;
-  /** The quantity that cancellations and corrections added to the fills below feature level 4. `order` omits it. */
+  /** The quantity that cancellations and corrections added to the fills before feature level 4. `order` omits it. */
   uncountedQuantity: bigint;
 }
 
@@ -8501,7 +8482,7 @@ export interface ListCandlesRequestInput {
   untilTime?: bigint | Date | string;
   page?: PageInput;
   consistency?: ConsistencyInput;
-  /** Makes days and weeks cover UTC days, even if the market follows a calendar. API level 3 implies it. */
+  /** Makes days and weeks cover UTC days, even if the market follows a calendar. */
   utcDays?: boolean;
 }
 
@@ -9055,7 +9036,7 @@ export interface RefundTransferRequestInput {
   transferId?: string;
   /** A text key, instead of `transferId`. */
   transferKey?: string;
-  /** The amount to return. Below API level 5, 0 means the full posted amount. */
+  /** The amount to return. 0 is refused, unless `full_amount` is set. */
   amount?: bigint;
   /** Returns the full posted amount, in place of `amount`. JSON and the Python client set it if `amount` is omitted. */
   fullAmount?: boolean;
@@ -9288,7 +9269,7 @@ export interface WorkOrderDetail {
   /** The standard material usage, according to the bill of materials, for the good units and the units still to be made.
    * Returned only by GetWorkOrder with `with_standard` set. */
   standard: StandardMaterial[];
-  /** The actual cost, if `with_standard` is set in GetWorkOrder and the order incurred any cost at feature level 3. */
+  /** The actual cost, if `with_standard` is set in GetWorkOrder and the order incurred any cost since feature level 3. */
   actual?: WorkOrderValue;
   /** True if `actual` is omitted because the order's history exceeds 400,000 events. */
   actualUnknown: boolean;
@@ -9520,7 +9501,7 @@ export interface ListReorderRequestInput {
   plantId?: number;
   page?: PageInput;
   consistency?: ConsistencyInput;
-  /** Whether to count the orders that arrive after the lead time too. Below API level 5, they always count. */
+  /** Whether to count the orders that arrive after the lead time too. */
   countLateOrders?: boolean;
 }
 
@@ -9537,7 +9518,7 @@ export interface ListStockPoliciesRequestInput {
   toReplenish?: boolean;
   page?: PageInput;
   consistency?: ConsistencyInput;
-  /** Whether to count the orders that arrive after the lead time too. Below API level 5, they always count. */
+  /** Whether to count the orders that arrive after the lead time too. */
   countLateOrders?: boolean;
 }
 
@@ -9721,8 +9702,8 @@ export interface Calls {
   Execute: { request: ExecuteRequestInput; response: ExecuteResponse };
   /** Executes up to 8,190 commands in order and returns one result for each. */
   Submit: { request: SubmitRequestInput; response: SubmitResponse };
-  /** Returns the result that a command on a transfer or a transaction would have now. It changes no balance and does not use
-   * the command's id, but it is ordered with other commands through the log. Requires feature level 5. */
+  /** Returns the result that a command on a transfer or a transaction would have now. It changes no balance and does not
+   * use the command's id, but it is ordered with other commands through the log. */
   Preview: { request: PreviewRequestInput; response: PreviewResponse };
   /** Returns the ledger's timelines, and how much of a reader's history is part of it. Call it before resuming from a
    * stored position. The read is linearizable. */
@@ -9807,8 +9788,9 @@ export interface Calls {
   ReplaceMember: { request: ReplaceMemberRequestInput; response: ReplaceMemberResponse };
   /** Changes a member's endpoints. The member must already be reachable at the new address. */
   SetMemberAddress: { request: SetMemberAddressRequestInput; response: SetMemberAddressResponse };
-  /** Raises the feature level to the newest level that the leader supports, provided that every member supports it. This
-   * is irreversible: versions that do not support the level can no longer be members. */
+  /** Raises the feature level to the newest level that the leader supports, or reports the member that prevents it. The
+   * leader also does this by itself, as soon as every member supports the level and none has `cluster.hold_level`. A
+   * raise is irreversible: versions that do not support the level can no longer be members. */
   UpgradeCluster: { request: UpgradeClusterRequestInput; response: UpgradeClusterResponse };
   /** Changes the log filter of the responding node. The change lasts until the node exits. */
   SetLogFilter: { request: SetLogFilterRequestInput; response: SetLogFilterResponse };
@@ -9817,7 +9799,7 @@ export interface Calls {
   /** Accepts the loss of the objects of corrupt volumes that the leader's scrub has found without an intact copy. They
    * then no longer raise an alarm, or block restores and retention; a later loss does. Reading a missing event fails
    * with HISTORY_LOST. Nothing is deleted from the archive, and the acceptance ends for an object that becomes intact
-   * again. Requires feature level 4. */
+   * again. */
   AcceptArchiveLoss: { request: AcceptArchiveLossRequestInput; response: AcceptArchiveLossResponse };
   /** Lists an account's fills in a period, from the account's own side. It includes reported trades and corrections. */
   ListFills: { request: ListFillsRequestInput; response: ListFillsResponse };
@@ -9865,14 +9847,14 @@ export interface Calls {
   AmendPurchase: { request: AmendPurchaseRequestInput; response: AmendPurchaseResponse };
   /** Changes a work order's quantity or dates, and keeps the values that the request omits. */
   AmendWorkOrder: { request: AmendWorkOrderRequestInput; response: AmendWorkOrderResponse };
-  /** Executes Disassemble or Salvage. Unlike those commands, it applies the lot rules below feature level 4 too, and a
-   * violation fails with INVALID_ARGUMENT and a message that names the work orders or lots to choose from. */
+  /** Executes Disassemble or Salvage. Unlike with those commands, a violation of the lot rules fails with
+   * INVALID_ARGUMENT and a message that names the work orders or lots to choose from. */
   DisassembleProducts: { request: DisassembleProductsRequestInput; response: DisassembleProductsResponse };
   /** Executes UndoCompletion or ReturnPurchase, with the same differences as DisassembleProducts. */
   WithdrawGoods: { request: WithdrawGoodsRequestInput; response: WithdrawGoodsResponse };
   /** Quarantines a lot and every lot made from it. */
   QuarantineRecall: { request: QuarantineRecallRequestInput; response: QuarantineRecallResponse };
-  /** Changes only an order's limit price. Unlike AmendOrder, it also works below feature level 3. */
+  /** Changes only an order's limit price. AmendOrder can do the same. */
   RepriceOrder: { request: RepriceOrderRequestInput; response: RepriceOrderResponse };
   /** Reverses a transfer, in full or in part, given only its id. */
   RefundTransfer: { request: RefundTransferRequestInput; response: RefundTransferResponse };
