@@ -33,7 +33,15 @@ spec:
           args: [export, postgres, --metrics-listen, "0.0.0.0:7600"]
           env:
             - {name: COUNTERFOIL_ENDPOINT, value: "ledger.counterfoil.svc:7400"}
+            - {name: COUNTERFOIL_CA_FILE, value: /certificates/node-ca.pem}
+            - {name: COUNTERFOIL_CERTIFICATE_FILE, value: /certificates/exporter.pem}
+            - {name: COUNTERFOIL_KEY_FILE, value: /certificates/exporter-key.pem}
             - name: COUNTERFOIL_POSTGRES_URL
               valueFrom: {secretKeyRef: {name: counterfoil-export, key: url}}
           ports: [{name: metrics, containerPort: 7600}]
           readinessProbe: {httpGet: {path: /metrics, port: metrics}, periodSeconds: 2}
+          volumeMounts:
+            - {name: certificates, mountPath: /certificates, readOnly: true}
+      volumes:
+        - name: certificates
+          secret: {secretName: counterfoil-export-tls, defaultMode: 0440}

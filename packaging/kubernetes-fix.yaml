@@ -6,13 +6,18 @@ data:
   fix.toml: |
     listen = "0.0.0.0:9878"
     metrics_listen = "0.0.0.0:9879"
-    # Until TLS is configured, anyone who can reach the port can log on.
-    unprotected = true
     store_dir = "/data/fix"
     [cluster]
     endpoints = ["ledger.counterfoil.svc:7400"]
+    ca_file = "/certificates/node-ca.pem"
+    [tls]
+    certificate_file = "/certificates/fix.pem"
+    key_file = "/certificates/fix-key.pem"
+    client_ca_file = "/certificates/client-ca.pem"
     [[session]]
     comp_id = "MARKETDATA"
+    # The session logs on with a token of this principal.
+    principal = "marketdata"
     kind = "market_data"
 ---
 apiVersion: v1
@@ -27,7 +32,6 @@ kind: StatefulSet
 metadata: {name: counterfoil-fix, namespace: counterfoil}
 spec:
   serviceName: fix
-  # More replicas require feature level 4, at which the cluster holds the sessions.
   replicas: 1
   selector:
     matchLabels: {app.kubernetes.io/name: counterfoil-fix}
@@ -62,9 +66,12 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: config, mountPath: /etc/counterfoil, readOnly: true}
+            - {name: certificates, mountPath: /certificates, readOnly: true}
       volumes:
         - name: config
           configMap: {name: counterfoil-fix}
+        - name: certificates
+          secret: {secretName: counterfoil-fix-tls, defaultMode: 0440}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:

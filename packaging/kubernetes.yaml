@@ -1,4 +1,5 @@
-# A three-node Counterfoil cluster. See docs/operations/kubernetes.md.
+# A three-node Counterfoil cluster with TLS, access control and encrypted backups. No pod starts until its three secrets
+# exist. See docs/operations/kubernetes.md.
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -22,12 +23,17 @@ data:
     metrics_listen = "0.0.0.0:7600"
     [console]
     listen = "0.0.0.0:7700"
-    # Until TLS is configured, the console is unauthenticated, like the client port.
-    unprotected = true
-    # The names of the service for clients.
-    hosts = ["ledger", "ledger.counterfoil", "ledger.counterfoil.svc", "ledger.counterfoil.svc.cluster.local"]
+    [tls]
+    certificate_file = "/certificates/node.pem"
+    key_file = "/certificates/node-key.pem"
+    node_ca_file = "/certificates/node-ca.pem"
+    client_ca_file = "/certificates/client-ca.pem"
+    admit_tokens = true
+    [backup]
+    key_file = "/keys/backup.key"
     [cluster]
     name = "counterfoil"
+    administrator = "admin"
     auto_replace = true
     [[cluster.members]]
     id = 1
@@ -114,12 +120,18 @@ spec:
           imagePullPolicy: IfNotPresent
           # The backup settings and the credentials of the object store.
           envFrom:
-            - secretRef: {name: counterfoil-backup, optional: true}
+            - secretRef: {name: counterfoil-backup}
           env:
+            # Named here too, so that no pod starts without a backup target.
+            - name: COUNTERFOIL_BACKUP_TARGET
+              valueFrom: {secretKeyRef: {name: counterfoil-backup, key: COUNTERFOIL_BACKUP_TARGET}}
             - name: COUNTERFOIL_NODE_HOST
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            # For `kubectl exec … ctl`.
+            # For `kubectl exec … ctl cluster status`, which authenticates with the nodes' certificate.
             - {name: COUNTERFOIL_ENDPOINT, value: "127.0.0.1:7400"}
+            - {name: COUNTERFOIL_CA_FILE, value: /certificates/node-ca.pem}
+            - {name: COUNTERFOIL_CERTIFICATE_FILE, value: /certificates/node.pem}
+            - {name: COUNTERFOIL_KEY_FILE, value: /certificates/node-key.pem}
           ports:
             - {name: grpc, containerPort: 7400}
             - {name: raft, containerPort: 7500}
@@ -140,11 +152,14 @@ spec:
             - {name: data, mountPath: /data}
             - {name: config, mountPath: /etc/counterfoil, readOnly: true}
             - {name: backup-key, mountPath: /keys, readOnly: true}
+            - {name: certificates, mountPath: /certificates, readOnly: true}
       volumes:
         - name: config
           configMap: {name: counterfoil}
         - name: backup-key
-          secret: {secretName: counterfoil-backup-key, optional: true, defaultMode: 0440}
+          secret: {secretName: counterfoil-backup-key, defaultMode: 0440}
+        - name: certificates
+          secret: {secretName: counterfoil-tls, defaultMode: 0440}
   volumeClaimTemplates:
     - metadata: {name: data}
       spec:
@@ -160,7 +175,7 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: counterfoil}
 ---
-# Without TLS there is no authentication: anyone who can reach a port has full access to it.
+# Only the nodes reach the Raft port, and only labelled clients the API. The metrics port has no TLS and no ledger data.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata: {name: counterfoil, namespace: counterfoil}

@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use counterfoil::client::{Client, ClientOptions, api};
-use counterfoil::config::Config;
+use counterfoil::config::{Config, TlsConfig};
 use counterfoil::net::Dial;
 use counterfoil::node::{Links, Node};
 use counterfoil::store::Disk;
@@ -75,6 +75,9 @@ impl Pods {
         (config.node.client_listen, config.node.raft_listen) = (free_address(), free_address());
         config.telemetry.metrics_listen.clear();
         config.console.listen.clear();
+        // These pods have no certificates. `packaging/check-pods` runs them with TLS.
+        config.tls = TlsConfig::default();
+        config.cluster.administrator.clear();
         config.store.log_segment_mib = 4;
         config.cluster.auto_replace = self.auto_replace;
         let member = config.this_member().expect("a member").clone();
@@ -202,14 +205,9 @@ async fn two_empty_pods_of_three_neither_vote_nor_form_a_cluster() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_client_service_serves_http_under_its_own_name() {
-    let mut objects = include_str!("../../packaging/kubernetes.yaml").split("\n---\n");
-    let service = objects.find(|object| object.contains("{name: ledger,")).expect("the service for clients");
-    assert!(service.contains("{name: http, port: 7700}"), "{service}");
-
-    let environment = [("COUNTERFOIL_NODE_HOST".to_owned(), "counterfoil-0".to_owned())];
-    let pod = Config::layered(Some((Path::new("node.toml"), node_toml())), environment, &[]).expect("a configuration");
-    let (cluster, web) = HttpClient::start_with(1, |config| config.console.hosts.clone_from(&pod.console.hosts)).await;
+async fn a_node_without_tls_serves_http_under_the_listed_name_of_a_service() {
+    let hosts = vec!["ledger.counterfoil.svc".to_owned()];
+    let (cluster, web) = HttpClient::start_with(1, |config| config.console.hosts.clone_from(&hosts)).await;
     for (host, expected) in [("ledger.counterfoil.svc:7700", 200), ("ledger.example:7700", 403)] {
         let request = hyper::Request::get("/v1/QueryService/ListAssets").header("host", host);
         assert_eq!(web.send(0, request.body(Default::default()).expect("a request")).await.0, expected, "{host}");
@@ -218,19 +216,27 @@ async fn the_client_service_serves_http_under_its_own_name() {
 }
 
 #[test]
-fn the_secrets_of_the_guide_enable_encrypted_backups() {
+fn no_pod_runs_without_tls_access_control_and_encrypted_backups() {
     let guide = include_str!("../../docs/operations/kubernetes.md");
     let manifest = include_str!("../../packaging/kubernetes.yaml");
     for (created, used) in [
-        ("generic counterfoil-backup --from-env-file", "secretRef: {name: counterfoil-backup,"),
+        ("generic counterfoil-backup --from-env-file", "{name: counterfoil-backup, key: COUNTERFOIL_BACKUP_TARGET}"),
         ("generic counterfoil-backup-key --from-file backup.key", "secretName: counterfoil-backup-key,"),
-        ("COUNTERFOIL_BACKUP_KEY_FILE=/keys/backup.key", "{name: backup-key, mountPath: /keys,"),
+        ("generic counterfoil-tls ", "secretName: counterfoil-tls,"),
     ] {
         assert!(guide.contains(created) && manifest.contains(used), "{created}: {used}");
     }
+    assert!(!manifest.contains("optional: true"));
     let lines = guide.lines().filter(|line| line.starts_with("COUNTERFOIL_"));
     let variables = lines.filter_map(|line| line.split_once('=')).chain([("COUNTERFOIL_NODE_HOST", "counterfoil-0")]);
     let environment = variables.map(|(name, value)| (name.to_owned(), value.to_owned()));
     let pod = Config::layered(Some((Path::new("node.toml"), node_toml())), environment, &[]).expect("a configuration");
-    assert!(pod.backup.target.starts_with("s3://"));
+    assert!(pod.backup.target.starts_with("s3://") && !pod.cluster.administrator.is_empty() && !pod.node.unprotected);
+    for file in [&pod.backup.key_file, &pod.tls.key_file] {
+        let directory = file.parent().expect("a directory").display();
+        assert!(manifest.contains(&format!("mountPath: {directory},")), "{directory} is not mounted");
+    }
+    let mut objects = manifest.split("\n---\n");
+    let service = objects.find(|object| object.contains("{name: ledger,")).expect("the service for clients");
+    assert!(service.contains("{name: http, port: 7700}"), "{service}");
 }
