@@ -92,56 +92,58 @@ task_sim() {
   nice cargo sim --first 1000001 --seeds 4 --seconds 60 --cover nothing
 }
 
-# The Python suites take their ports from a range that the Rust tests also use, so they wait for those.
+# The remaining suites have their own ports, so any of them can run together. They form two queues, because more would
+# overload two cores. The TypeScript tests use the ports from 11000, and the Rust tests those from 12000.
+
+## Runs the README's tour, the HTTP guide, and the first trade of the gRPC guide.
+## after: tools tests
+task_guides() {
+  install_packages curl
+  build_debug
+  .ci/tour "$binary"
+  packaging/check-install "$binary" curl
+  COUNTERFOIL_TEST_PORTS=10500 tests/grpc/check python "$binary"
+}
+
 ## Checks the Python client, with the newest grpcio.
-## after: external-tests
+## after: guides
 task_python-client() {
   install_packages python3-venv
   build_debug
-  clients/python/check --newest "$binary"
-}
-
-## Checks the TypeScript client in Node.js.
-## after: python-client
-task_typescript-client() {
-  build_debug
-  clients/typescript/check "$binary"
-}
-
-## Tests the exports to PostgreSQL, Parquet and webhooks.
-## after: external-tests
-task_export() {
-  build_debug
-  tests/export/check "$binary"
+  COUNTERFOIL_TEST_PORTS=8000 clients/python/check --newest "$binary"
 }
 
 ## Follows units and their value through random commands, and checks the exported books with hledger.
-## after: export
+## after: python-client
 task_units() {
   build_debug
-  tests/units/check "$binary"
+  COUNTERFOIL_TEST_PORTS=9500 tests/units/check "$binary"
 }
 
 ## Tests the FIX gateway with QuickFIX.
 ## after: units
 task_fix-gateway() {
   build_debug
-  tests/fix/check "$binary"
+  COUNTERFOIL_TEST_PORTS=10000 tests/fix/check "$binary"
+}
+
+## Checks the TypeScript client in Node.js.
+## after: external-tests
+task_typescript-client() {
+  build_debug
+  clients/typescript/check "$binary"
+}
+
+## Tests the exports to PostgreSQL, Parquet and webhooks.
+## after: typescript-client
+task_export() {
+  build_debug
+  COUNTERFOIL_TEST_PORTS=9000 tests/export/check "$binary"
 }
 
 ## Tests single sign-on with Vault and Chromium, approvals, and the transparency log with Go's verifier.
-## after: typescript-client
+## after: export
 task_controls() {
   build_debug
-  tests/controls/check "$binary"
-}
-
-## Runs the README's tour, the HTTP guide, and the first trade of the gRPC guide.
-## after: tests
-task_guides() {
-  install_packages curl
-  build_debug
-  .ci/tour "$binary"
-  packaging/check-install "$binary" curl
-  COUNTERFOIL_TEST_PORTS=26000 tests/grpc/check python "$binary"
+  COUNTERFOIL_TEST_PORTS=8500 tests/controls/check "$binary"
 }
