@@ -31,7 +31,7 @@ class Pair:
     today: Result
 
     def status_changes(self) -> list[str]:
-        return list(changes(self.released.status, self.today.status, "exit status"))
+        return list(changes(self.released.statuses(), self.today.statuses()))
 
     def json_changes(self) -> list[str]:
         return self.status_changes() or list(changes(parse(self.released.stdout), parse(self.today.stdout)))

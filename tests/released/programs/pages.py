@@ -46,6 +46,9 @@ class Result:
     stdout: str
     stderr: str
 
+    def statuses(self) -> dict[str, object]:
+        return {"exit status": self.status, "HTTP status": re.findall(r"^HTTP status (\d+)$", self.stderr, re.MULTILINE)}
+
 
 def _is_runnable(command: str) -> bool:
     """Excludes requests to hosts other than the `dev` cluster, and streams, which do not end."""
@@ -55,13 +58,14 @@ def _is_runnable(command: str) -> bool:
 def _prelude(program: Program, cluster: DevCluster) -> str:
     """Returns the shell code that directs a page's commands, as they are typed, to `cluster`."""
     output = "--output json" if program.is_json else ""
-    routes = [
+    options = ['--silent --show-error --noproxy "*" --write-out "%{stderr}HTTP status %{http_code}\\n"']
+    options += [
         f"--connect-to 127.0.0.1:{port}:{cluster.url(node).removeprefix('http://')}"
         for node, port in zip(cluster.members, _HTTP_PORTS, strict=True)
     ]
     return (
         f'counterfoil() {{ COUNTERFOIL_ENDPOINT={cluster.endpoints} "$0" "$1" {output} "${{@:2}}"; }}\n'
-        f'curl() {{ command curl --silent --show-error --noproxy "*" {" ".join(routes)} "$@"; }}\n'
+        f'curl() {{ command curl {" ".join(options)} "$@"; }}\n'
     )
 
 
