@@ -131,8 +131,13 @@ fn section(name: &str, description: &str) -> String {
     format!("\n### {name}\n\n{description}").trim_end().to_owned() + "\n"
 }
 
+/// Names the level only if a cluster can serve without it.
 fn with_level(description: String, level: u32) -> String {
-    if level == 1 { description } else { format!("{description} Since level {level}.").trim_start().to_owned() }
+    if level <= counterfoil_core::rules::LEVEL_FLOOR {
+        description
+    } else {
+        format!("{description} Since level {level}.").trim_start().to_owned()
+    }
 }
 
 fn unit(field: &FieldDescriptor) -> String {
@@ -176,16 +181,15 @@ fn older_forms() -> String {
     let command = schema::descriptor::<counterfoil_proto::v1::Command>();
     let mut text = "\n## Older forms\n\nThese fields of [Command](api/commands.md#command) remain supported. \
         Retry a command in the form in which it was first sent.\n\n\
-        | field | type | replacement | replacement's level |\n\
-        | --- | --- | --- | --- |\n"
+        | field | type | replacement |\n\
+        | --- | --- | --- |\n"
         .to_owned();
     for field in command.fields() {
         let Some(name) = schema::superseded_by(&field) else { continue };
-        let replacement = command.get_field_by_name(&name).expect("`superseded_by` names a field of Command");
-        let level = schema::since(&replacement);
+        assert!(command.get_field_by_name(&name).is_some(), "`superseded_by` names a field of Command");
         // This table is one directory above the subjects' pages.
         let kind = field_type(&field).replace("](../", "](");
-        text += &format!("| `{}` | {kind} | `{name}` | {level} |\n", field.name());
+        text += &format!("| `{}` | {kind} | `{name}` |\n", field.name());
     }
     text
 }
@@ -215,8 +219,7 @@ fn the_api_reference_is_current() {
     let mut index =
         "# API reference\n\nThe gRPC package `counterfoil.v1`. See [Writing a client](../guides/clients.md) for ids, \
         retries and errors, and [HTTP API](../guides/http.md) for the same calls as JSON.\n\n\
-        Amounts and prices are integers in the smallest unit of the asset that the unit column identifies. \
-        A level is the [feature level](compatibility.md) that introduced a message, a field or a value.\n\n\
+        Amounts and prices are integers in the smallest unit of the asset that the unit column identifies.\n\n\
         | subject | services | protobuf files |\n| --- | --- | --- |\n"
             .to_owned();
     for &(title, files) in API_SUBJECTS {
@@ -236,7 +239,7 @@ fn the_api_reference_is_current() {
             ("Enums", enums.map(enum_section).collect()),
             ("Older forms", older.iter().map(message_section).collect()),
         ];
-        let mut page = format!("# API: {title}\n\nThe [API reference](../api.md) explains units and levels.\n");
+        let mut page = format!("# API: {title}\n\nThe [API reference](../api.md) explains the units.\n");
         for (heading, sections) in parts.iter().filter(|(_, sections)| !sections.is_empty()) {
             page += &format!("\n## {heading}\n{sections}");
         }
