@@ -463,8 +463,7 @@ fn books_keep_the_reading_of_their_first_import() {
     let repeated = journal + "2024-01-01,1,50,expenses:c,3\n2024-01-01,1,12,assets:d,-3\n";
     books.assert_fails(&repeated, &["--label", "repeated"], 1, &["--skip-rows 6-7"]);
     let untyped = "Date,Account,Amount\n2024-01-01,Income Tax,5\n2024-01-01,Loan to Ann,5\n2024-01-01,Bank,-10";
-    let parts =
-        ["no type: Income Tax, Loan to Ann, Bank.", "--type NAME=TYPE", "without one: Income Tax, Loan to Ann\n"];
+    let parts = ["no type: Income Tax, Loan to Ann, Bank.", "--type NAME=TYPE"];
     books.assert_fails(untyped, &["--label", "types"], 1, &parts);
 }
 
@@ -476,10 +475,10 @@ fn a_value_that_matches_nothing_gets_a_note() {
 }
 
 #[test]
-fn every_new_account_requires_a_type_from_api_level_5() {
+fn every_new_account_requires_a_type() {
     let books = Books::start();
     let journal = format!("{MOVEMENTS}2025-01-08,Till,Consulting fees,1000.00,\n2025-01-31,Office rent,Till,300.00,\n");
-    let partial = ["--api-level", "5", "--type", "Till=asset", "--type", "Office rent=expense"];
+    let partial = ["--type", "Till=asset", "--type", "Office rent=expense"];
     books.assert_fails(&journal, &partial, 1, &["no type: Consulting fees.", "--type NAME=TYPE"]);
     let chart = books.file("accounts.csv", "Code,Name\n10,Till\n40,Consulting fees\n60,Office rent\n");
     books.assert_fails(&journal, &[&partial[..], &["--accounts", &chart]].concat(), 1, &["no type: Consulting fees."]);
@@ -489,11 +488,10 @@ fn every_new_account_requires_a_type_from_api_level_5() {
     assert_eq!(types, [api::AccountType::Revenue, api::AccountType::Expense]);
 
     let tips = format!("{MOVEMENTS}2025-02-01,Till,Tips,5.00,\n");
-    for (level, state) in [("4", "new"), ("5", "existing")] {
-        let (code, _, notes) = books.run(&tips, &["--label", "tips", "--api-level", level]);
-        let note = format!("{state} accounts without a type, which an income statement omits");
-        assert!(code == 0 && notes.contains(&note), "{notes}");
-    }
+    let untyped = api::OpenAccount { name: "Tips".to_owned(), ..Default::default() };
+    assert_eq!(books.execute(None, Body::OpenAccount(untyped)).rejection, 0);
+    let (code, _, notes) = books.run(&tips, &["--label", "tips"]);
+    assert!(code == 0 && notes.contains("existing accounts without a type"), "{notes}");
 }
 
 const OPENING: &str = "2024-06-01,assets:bank,equity:opening,500.00,Opening\n";
@@ -526,7 +524,7 @@ fn a_row_that_was_removed_from_a_file_without_ids_stops_the_import() {
 }
 
 #[test]
-fn an_export_of_a_shorter_period_stops_only_from_api_level_5() {
+fn an_export_of_a_shorter_period_without_ids_stops_the_import() {
     let books = Books::start();
     let dinner = LUNCH.replace("Lunch", "Dinner");
     assert_eq!(books.import([MOVEMENTS, OPENING, PLUMBER, LUNCH, &dinner].concat(), &[]), [4, 0]);
@@ -536,8 +534,7 @@ fn an_export_of_a_shorter_period_stops_only_from_api_level_5() {
         ([PLUMBER, LUNCH, dinner.as_str()], "\"Opening\""),
     ] {
         let journal = MOVEMENTS.to_owned() + &rows.concat();
-        let (code, _, notes) = books.run(&journal, &[]);
-        assert!(code == 0 && notes.contains("this file does not have") && notes.contains(absent), "{notes}");
-        books.assert_fails(&journal, &["--api-level", "5"], 1, &["no longer has them", absent]);
+        books.assert_fails(&journal, &[], 1, &["no longer has them", absent]);
+        assert_eq!(books.import(&journal, &["--value", "(removed)=keep"])[0], 0);
     }
 }

@@ -3,7 +3,6 @@
 use std::process::{Command, Output};
 
 use counterfoil::config::{Config, MemberConfig};
-use counterfoil::core::rules::LEVEL_NEWEST;
 use counterfoil::node::Node;
 use serde_json::Value;
 
@@ -17,7 +16,7 @@ struct Firm {
 }
 
 impl Firm {
-    async fn start(feature_level: u32) -> Self {
+    async fn start() -> Self {
         let (files, mut config) = (tempfile::tempdir().expect("a temporary directory"), Config::default());
         let [endpoint, raft_endpoint] = [(); 2].map(|()| format!("127.0.0.1:{}", free_port()));
         config.node.id = 1;
@@ -26,7 +25,6 @@ impl Firm {
         config.node.raft_listen = raft_endpoint.parse().expect("an address");
         config.cluster.name = "test".to_owned();
         config.cluster.members = vec![MemberConfig { id: 1, client_endpoint: endpoint.clone(), raft_endpoint }];
-        config.raft.level_known = feature_level;
         let firm = Self { endpoint, _node: Node::start(config).await.expect("the node starts"), files };
         firm.ctl("account create --account-id 1 --issuer");
         firm
@@ -107,7 +105,7 @@ const STOCK: &str = "Item,Warehouse,Batch,Expiry Date,Quantity,Unit price\n\
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn stock_arrives_by_location_and_lot_with_its_value() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+    let firm = Firm::start().await;
     firm.stops("--stock", STOCK, "--unknown-locations");
     assert_eq!(firm.import("--unknown-locations add --stock", STOCK)["balances_counted"], 5);
     let imported = [
@@ -144,7 +142,7 @@ async fn stock_arrives_by_location_and_lot_with_its_value() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn stock_is_not_doubled_by_other_options_or_revived_by_another_spelling() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+    let firm = Firm::start().await;
     let list = "Part,Qty,Location,Lot,Expiry\nOIL,5,Shelf A,L1,2024-01-31\nOIL,7,Shelf B,L2,\n";
     firm.import("--unknown-locations merge --stock", list);
     firm.stops("--unknown-locations add --stock", list, "already counted from these files");
@@ -159,8 +157,20 @@ async fn stock_is_not_doubled_by_other_options_or_revived_by_another_spelling() 
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_list_that_version_0_4_0_imported_is_not_counted_again() {
+    let firm = Firm::start().await;
+    firm.import("--stock", "Part,Qty\nOIL,1\n");
+    // The location and the id are those of that version's import of the list below.
+    let count = "inventory count --location 1641752900 --asset OIL --reason IMPORT";
+    firm.ctl(&format!("{count} --counted 5 --id 4e79e286832b4ed434621b18a9765ee5"));
+    firm.ctl(&format!("{count} --counted 3"));
+    assert_eq!(firm.import("--stock", "Part,Qty\nOIL,5\n")["balances_counted"], 0);
+    assert_eq!(firm.level("OIL", "on_hand"), 3);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn new_locations_do_not_double_the_stock_of_an_earlier_list() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+    let firm = Firm::start().await;
     let list = "Part,Qty,Location,Lot\nOIL,5,North,L1\nOIL,7,South,L2\nWAX,7,South,\n";
     firm.import("--unknown-locations merge --stock", list);
     let later = list.replace('7', "6");
@@ -179,7 +189,7 @@ async fn new_locations_do_not_double_the_stock_of_an_earlier_list() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn weeks_of_lead_time_follow_the_calendar_of_the_plant() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+    let firm = Firm::start().await;
     firm.write("list.csv", "Part,Qty,Lead time\nOIL,5,2 weeks\n");
     let report = String::from_utf8(firm.run("production import --plant WORKS --stock list.csv").stderr).expect("UTF-8");
     let items = || firm.ctl("--output csv production item list");
@@ -195,7 +205,7 @@ const SUPPLIERS: &str = "Part number,Name,Supplier,Supplier part number,Lead tim
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn supplier_lists_change_only_what_they_give() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+    let firm = Firm::start().await;
     // The part is first known only by its name.
     firm.import("--lead-days 9 --stock", "Part,On hand,Minimum stock,Unit price\nResistor,10,3,0.0042\n");
     let done = firm.import("--suppliers", SUPPLIERS);
@@ -224,7 +234,7 @@ async fn supplier_lists_change_only_what_they_give() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn parts_with_different_numbers_or_units_are_never_merged() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+    let firm = Firm::start().await;
     firm.write("bom.csv", "Part number,Name,Qty,Unit\nB-1,Bolt,4,pcs\nW-1,Wire,2,m\n");
     let (with_bom, other_bolt) =
         ("--product KIT --bom bom.csv --stock", "Part number,Name,On hand\nB-2,Bolt,7\nW-1,Wire,1\n");
@@ -253,7 +263,7 @@ fn state(firm: &Firm) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn exports_import_again_to_the_same_state() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+    let firm = Firm::start().await;
     firm.import("--unknown-locations add --stock", STOCK);
     firm.import("--suppliers", SUPPLIERS);
     for line in [
@@ -271,7 +281,7 @@ async fn exports_import_again_to_the_same_state() {
     }
     let original = state(&firm);
     for format in ["csv", "xlsx"] {
-        let copy = Firm::start(LEVEL_NEWEST).await;
+        let copy = Firm::start().await;
         let export = |name: &str, list: &str| {
             let content = firm.bytes(&format!("--output {format} {list}"));
             [&firm, &copy].iter().for_each(|it| it.write(name, &content));
@@ -301,19 +311,8 @@ async fn exports_import_again_to_the_same_state() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
-async fn lots_and_plain_prices_are_imported_at_feature_level_2() {
-    let firm = Firm::start(2).await;
-    firm.stops("--unknown-locations add --stock", STOCK, "feature level 3");
-    firm.import("--unknown-locations merge --stock", STOCK);
-    assert_eq!([firm.level("GLUE", "on_hand"), firm.level("GLUE", "available")], [18, 8]);
-    firm.stops("--suppliers", "Part,Supplier,Price\nSCREW,1,0.0042\n", "feature level 3");
-    firm.import("--suppliers", "Part,Supplier,Lead time,Price\nSCREW,1,4,0.01\n");
-    assert_eq!(firm.suppliers(), ["SCREW,,,4,,,,0.01,1"]);
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn an_import_that_created_only_some_assets_resumes() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+    let firm = Firm::start().await;
     let list = "Part,Qty\nOIL,5\nWAX,7\n";
     let preview = firm.import("--dry-run --stock", list);
     let oil = preview["entries"].as_array().expect("entries").iter().find(|it| it["code"] == "OIL").expect("a part");
@@ -326,7 +325,7 @@ async fn an_import_that_created_only_some_assets_resumes() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn free_stock_does_not_get_the_price_of_other_rows() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+    let firm = Firm::start().await;
     firm.import("--stock", "Part,Lot,Qty,Unit cost\nBolt,A,1,10\nBolt,B,9,0\n");
     let report = String::from_utf8(firm.run("production import --plant WORKS --stock list.csv").stderr).expect("UTF-8");
     assert!(report.contains("10.00 in the files, 10.00 in the ledger"), "{report}");
@@ -334,7 +333,7 @@ async fn free_stock_does_not_get_the_price_of_other_rows() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_price_has_one_column_and_can_give_a_new_item_its_unit() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+    let firm = Firm::start().await;
     firm.stops("--columns price=A,price=B --items", "Part,A,B\nSand,1,2\n", "a second column");
     firm.import("--items", "Part,Price per kg\nSand,2.50\n");
     assert_eq!(firm.table("production item list", "item,unit"), ["Sand,kg"]);
@@ -344,7 +343,7 @@ async fn a_price_has_one_column_and_can_give_a_new_item_its_unit() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn one_error_names_the_lines_of_all_cycles() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+    let firm = Firm::start().await;
     let list = "Parent,Part,Qty\nA,B,1\nB,A,1\nC,D,1\nD,C,1\n";
     firm.stops("--bom", list, "(lines 2, 3)");
     firm.stops("--bom", list, "--skip-rows 3,5");
@@ -353,14 +352,14 @@ async fn one_error_names_the_lines_of_all_cycles() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_later_option_replaces_the_column_of_a_field() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+    let firm = Firm::start().await;
     firm.import("--columns part=Name --columns part=Thing --items", "Name,Thing\nSand,Lime\n");
     assert_eq!(firm.table("production item list", "item"), ["Lime"]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_bill_starts_on_the_date_in_its_file() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+    let firm = Firm::start().await;
     firm.write("list.csv", "Parent,Part,Qty,Valid from\nA,B,1,2020-03-04\n");
     let import = "production import --plant WORKS --bom list.csv --dry-run";
     assert!(firm.ctl(import).contains("from 2020-03-04"));
@@ -369,7 +368,7 @@ async fn a_bill_starts_on_the_date_in_its_file() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn one_error_names_every_conflict() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+    let firm = Firm::start().await;
     let lots = "Part,Lot,Expiry,Qty\nOil,L1,2140-01-31,1\nWax,L2,2140-01-31,1\nWax,L3,2140-01-31,1\n";
     firm.import("--stock", lots);
     firm.stops("--stock", &lots.replace(",L1", ",l1").replace(",L3", ",l3"), "L3 and l3");
@@ -383,7 +382,7 @@ async fn one_error_names_every_conflict() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_row_number_does_not_give_stock_to_another_part() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+    let firm = Firm::start().await;
     let stock = || ["OIL-10W", "OIL-20W"].map(|code| firm.level(code, "on_hand"));
     firm.import("--stock", "SKU,Name,Qty\n1,OIL-10W,5\n2,OIL-20W,7\n");
     firm.stops("--stock", "SKU,Name,Qty\n1,TAR,50\n", r#"1 is "TAR" in the files but "OIL-10W" in the ledger"#);
@@ -400,7 +399,7 @@ async fn a_row_number_does_not_give_stock_to_another_part() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_revision_that_would_not_take_effect_stops() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+    let firm = Firm::start().await;
     let cart = "Level,Part,Qty\n0,Cart,1\n1,Wheel,4\n2,Hub,2";
     firm.import("--from 2026-06-01 --bom", cart);
     firm.stops("--bom", &cart.replace("Hub,2", "Hub,3"), "applies from 2026-06-01");
@@ -412,7 +411,7 @@ async fn a_revision_that_would_not_take_effect_stops() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_batch_is_converted_to_the_unit_of_its_item() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+    let firm = Firm::start().await;
     firm.import("--stock", "Part,Qty,Unit\nGlue,500,g\n");
     let odoo = "Product,Quantity,Unit of Measure,BoM Lines/Component,BoM Lines/Quantity\nGlue,1,kg,Resin,8\nBun,2,Dozens,Egg,1\n";
     firm.import("--bom", odoo);
@@ -434,7 +433,7 @@ fn received_and_variance(firm: &Firm) -> [i64; 2] {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn the_surplus_of_a_stocktake_is_count_variance() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+    let firm = Firm::start().await;
     let list = |bolts: u32, nuts: u32| format!("Part,Qty,Unit cost\nBOLT,{bolts},2.00\nNUT,{nuts},2.00\n");
     firm.import("--stock", &list(100, 100));
     assert_eq!(received_and_variance(&firm), [40_000, 0]);
@@ -442,8 +441,8 @@ async fn the_surplus_of_a_stocktake_is_count_variance() {
     assert_eq!(received_and_variance(&firm), [40_000, 0]);
 
     // An item that had run out is not new to the plant.
-    firm.import("--api-level 5 --stock", &list(0, 90));
-    firm.import("--api-level 5 --stock", &list(5, 90));
+    firm.import("--stock", &list(0, 90));
+    firm.import("--stock", &list(5, 90));
     assert_eq!(received_and_variance(&firm), [40_000, -21_000]);
 
     firm.stops("--value (stock)=new --stock", &list(6, 90), "opening or count");
@@ -454,21 +453,21 @@ async fn the_surplus_of_a_stocktake_is_count_variance() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
-async fn a_further_location_has_opening_stock_only_below_api_level_5() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+async fn a_further_location_has_opening_stock_only_on_request() {
+    let firm = Firm::start().await;
     let list = |location: &str| format!("Part,Location,Qty,Unit cost\nBOLT,{location},10,2.00\n");
     let options = "--unknown-locations add --value (default-location)=keep --stock";
     firm.import(options, &list("North"));
-    firm.import(options, &list("South"));
+    firm.import(&format!("--value (stock)=opening {options}"), &list("South"));
     assert_eq!(received_and_variance(&firm), [4_000, 0]);
-    firm.import(&format!("--api-level 5 {options}"), &list("East"));
+    firm.import(options, &list("East"));
     assert_eq!(received_and_variance(&firm), [4_000, 2_000]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
-async fn every_count_of_a_lot_tracked_item_names_a_lot_at_api_level_5() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
-    let options = "--api-level 5 --lot-tracked --unknown-parts add --stock";
+async fn every_count_of_a_lot_tracked_item_names_a_lot() {
+    let firm = Firm::start().await;
+    let options = "--lot-tracked --unknown-parts add --stock";
     let lots = |item: &str| {
         let all = firm.table("inventory lots --plant WORKS", "item,lot,quantity");
         all.into_iter().filter(|row| row.starts_with(item)).collect::<Vec<_>>()
@@ -485,9 +484,9 @@ async fn every_count_of_a_lot_tracked_item_names_a_lot_at_api_level_5() {
     firm.import(options, "Part,Qty\nWAX,0\n");
     assert_eq!(firm.level("WAX", "on_hand"), 0);
 
-    // A count has the same key at every API level.
+    // The lot that the import assigns is not part of a count's key.
     let first = "Part,Qty\nTAR,9\n";
-    firm.import("--lot-tracked --unknown-parts add --stock", first);
+    firm.import(options, first);
     firm.import(options, "Part,Qty\nTAR,4\n");
     assert_eq!(firm.import(options, first)["balances_counted"], 0);
     assert_eq!(firm.level("TAR", "on_hand"), 4);
@@ -495,7 +494,7 @@ async fn every_count_of_a_lot_tracked_item_names_a_lot_at_api_level_5() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn questions_are_shortened_unless_the_output_is_json() {
-    let firm = Firm::start(LEVEL_NEWEST).await;
+    let firm = Firm::start().await;
     let error = |format: &str| {
         let output = firm.run(&format!("{format} production import --plant WORKS --stock list.csv"));
         assert_eq!(output.status.code(), Some(1));

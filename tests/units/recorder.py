@@ -97,7 +97,8 @@ class Recorder:
         self._connection.request("POST", f"/v1/{name}", json.dumps(request).encode(), {"Content-Type": "application/json"})
         response = self._connection.getresponse()
         body = response.read()
-        assert response.status == http.HTTPStatus.OK, (request, body)
+        # A rejected command has the status 422, and the same form of response.
+        assert response.status in (http.HTTPStatus.OK, http.HTTPStatus.UNPROCESSABLE_ENTITY), (request, body)
         return decode(body)
 
     def _list(self, name: str, field: str, **request: object) -> list[Json]:

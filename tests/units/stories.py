@@ -317,21 +317,23 @@ class Stories:
                 yield {"returnMaterials": {**order, "material": {"componentId": part, "quantity": amount, "lot": lot}}}
             step = yield {"issueMaterials": order}
         yield from self.maybe_recalled(step, part, self.completions(order))
-        yield {"setWorkOrder": {**order, "change": "WORK_ORDER_CHANGE_CLOSE"}}
+        unused = {"unusedMaterials": "UNUSED_MATERIALS_SCRAP"} if self.is_current else {}
+        yield {"setWorkOrder": {**order, "change": "WORK_ORDER_CHANGE_CLOSE", **unused}}
 
     def completions(self, order: Json) -> Story:
         scrap = int(self.alternate("scrap"))
         yield {"reportOperation": {**order, "good": 5 - scrap, "scrap": scrap}}
+        missing = {"missingIssues": "MISSING_ISSUES_SKIP"} if self.is_current else {}
         units = []
         for scrapped in (0, 1 - scrap):
             lot = self.random.choice(["", next(self.lot_numbers)])
-            step = yield {"completeWorkOrder": {**order, "good": 2, "scrap": scrapped, "lot": lot}}
+            step = yield {"completeWorkOrder": {**order, "good": 2, "scrap": scrapped, "lot": lot, **missing}}
             units += step.units(LAMP)
         lot = self.random.choice(units or [""])
         for amount in self.portions("completion", 2):
             yield {"undoCompletion": {**order, "good": amount, "lot": self.lot_choice([lot], LAMP)}}
         if self.chance(0.5):
-            yield {"completeWorkOrder": {**order, "good": 2}}
+            yield {"completeWorkOrder": {**order, "good": 2, **missing}}
         yield from self.disassembly()
 
     def disassembly(self) -> Story:

@@ -3,7 +3,6 @@
 
 use std::fmt::Write as _;
 
-use counterfoil::client::ApiLevel;
 use counterfoil::client::api::command::Body;
 use counterfoil::client::api::{self, AccountType};
 
@@ -42,8 +41,7 @@ fn order(month: u64) -> [Movement; 2] {
 
 impl Story {
     fn start() -> Self {
-        let mut books = Books::start();
-        books.client = books.client.clone().with_api_level(ApiLevel::new(5).expect("a level"));
+        let books = Books::start();
         let assets = CODES.map(|code| {
             let kind = api::AssetKind::Currency.into();
             let asset = api::CreateAsset { asset_id: 0, code: code.to_owned(), scale: 2, kind };
