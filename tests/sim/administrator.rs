@@ -118,13 +118,11 @@ pub async fn run_administrator(notes: Arc<SharedState>, nodes: u64, clients: u64
             warden.retry_until_ok(Body::SuspendPrincipal(api::SuspendPrincipal { principal, suspended })).await?;
             pause(if suspended { SUSPENDED_MS_MAX } else { 1 }).await;
         }
-        if warden.client.has_feature_level(5).await.is_ok_and(|has| has) {
-            let limits = Some(api::RateLimits { commands_per_second: Some(0), reads_per_second: None });
-            let set = api::SetRateLimits { principal: format!("client{number}"), limits, clear: None };
-            warden.retry_until_ok(Body::SetRateLimits(set)).await?;
-            if !warden.uses_approvals {
-                warden.require_approvals().await?;
-            }
+        let limits = Some(api::RateLimits { commands_per_second: Some(0), reads_per_second: None });
+        let set = api::SetRateLimits { principal: format!("client{number}"), limits, clear: None };
+        warden.retry_until_ok(Body::SetRateLimits(set)).await?;
+        if !warden.uses_approvals {
+            warden.require_approvals().await?;
         }
         warden.retry_until_ok(Body::RemoveToken(api::RemoveToken { token_id })).await?;
     }

@@ -53,7 +53,6 @@ pub async fn use_archive(
             tokio::time::sleep(Duration::from_millis(user.random.below(PAUSE_MS_MAX))).await;
             archiving.check_new_volumes(hosts).await?;
             if needs_window {
-                // This fails until the cluster has the feature level.
                 let command = user.command(Body::SetKeyWindow(api::SetKeyWindow { seconds: KEY_WINDOW_SECONDS }));
                 needs_window = user.submit(&command).await?.is_none_or(|result| result.rejection != 0);
             }

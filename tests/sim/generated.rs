@@ -7,13 +7,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use counterfoil_checker::is_well_formed;
 use counterfoil_client::{Client, ClientError, Session, SessionOptions, api, id_to_bytes, random_id};
 use counterfoil_core::command::{
     Body, BuyPurchase, CancelSessionAfter, Command, CreateMarket, EnterOrder, NewOrder, OrderTerm, Transfer,
     TransferMode,
 };
 use counterfoil_core::types::{AccountId, Amount, LeaseId, SessionId, Side, Timestamp};
-use counterfoil_proto::convert;
+use counterfoil_proto::convert::settings::clear_field;
 use counterfoil_rng::Rng;
 use counterfoil_testkit::generate::Generator;
 use counterfoil_testkit::swarm::{BANK, FIRST_TRADER, Kind, Swarm};
@@ -99,10 +100,10 @@ impl Workload<'_> {
             if !self.mirror.applied.contains_key("BuyPurchase") {
                 commands.extend(self.buy_purchases());
             }
-            if self.mirror.fold.level >= 4 && self.random.chance(TWO_LEASES_PERCENT) {
+            if self.random.chance(TWO_LEASES_PERCENT) {
                 commands.extend(self.two_leases());
             }
-            if self.mirror.fold.level >= 4 && self.random.chance(LEASE_SESSION_PERCENT) {
+            if self.random.chance(LEASE_SESSION_PERCENT) {
                 self.toggle_lease_session().await;
             }
             if !commands.is_empty() {
@@ -231,8 +232,9 @@ impl Workload<'_> {
 
     /// Converts a command, unless it is malformed, requires a higher feature level or has an id that may have expired.
     fn to_wire(&self, command: &Command) -> Option<api::Command> {
-        let wire = command.to_wire();
-        let is_valid = command.since() <= self.mirror.fold.level && convert::command::command(&wire).is_ok();
+        let mut wire: api::Command = command.to_wire();
+        wire.body.iter_mut().for_each(state_omissions);
+        let is_valid = command.since() <= self.mirror.fold.level && is_well_formed(&wire);
         (is_valid && self.notes.may_send(&wire)).then_some(wire)
     }
 
@@ -267,6 +269,16 @@ impl Workload<'_> {
         let last = records.last().map(log_index);
         records.retain(|record| Some(log_index(record)) != last);
         Ok(self.mirror.extend(&records, &self.notes.history())?)
+    }
+}
+
+/// Adds the fields with which a request means what the ledger's command means by a zero or an omitted setting.
+fn state_omissions(body: &mut api::command::Body) {
+    if let api::command::Body::PostPending(post) = body {
+        post.full_amount = post.amount == 0;
+    }
+    if let Some((clear, _)) = clear_field(body) {
+        clear.get_or_insert(api::ClearedSettings { all: true, ..Default::default() });
     }
 }
 

@@ -1,10 +1,9 @@
 //! A simulated host: a real node with its disk, clock and lifecycle.
 
 use std::path::Path;
-use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU32, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use counterfoil_core::rules::LEVEL_NEWEST;
 use counterfoil_node::config::{Config, MemberConfig};
 use counterfoil_node::{Links, Node, NodeError};
 use counterfoil_replication::Replica;
@@ -19,6 +18,7 @@ use crate::disk::HostDisk;
 use crate::integrity::IntegrityMonitor;
 use crate::lockstep::Lockstep;
 use crate::network::{SimListener, dial};
+use crate::upgrade::Build;
 use crate::workload::SharedState;
 use crate::world::ACCESS_CONTROL_EVERY;
 
@@ -74,8 +74,7 @@ struct Incarnation {
     ended: Option<String>,
     /// Whether a graceful shutdown was requested.
     stopping: bool,
-    /// The newest feature level that this incarnation's build supports.
-    level: u32,
+    build: Build,
 }
 
 /// The host of a node. It persists across restarts.
@@ -93,8 +92,8 @@ pub struct Host {
     /// Whether the next incarnation has the archive's target in its configuration.
     archives: Arc<AtomicBool>,
     clock_off_ms: Arc<AtomicI64>,
-    /// The newest feature level that the next incarnation's build supports.
-    level: Arc<AtomicU32>,
+    /// The build of the next incarnation.
+    installed: Arc<Mutex<Build>>,
     incarnation: Arc<Mutex<Incarnation>>,
     stop: Arc<Notify>,
     transfer: Arc<Notify>,
@@ -157,7 +156,7 @@ impl Host {
             archiving: tuning.archiving.clone(),
             archives: Arc::new(tuning.archiving.as_ref().is_some_and(|it| !it.settings.is_enabled_late).into()),
             clock_off_ms: Arc::default(),
-            level: Arc::new(LEVEL_NEWEST.into()),
+            installed: Arc::default(),
             incarnation: Arc::default(),
             stop: Arc::default(),
             transfer: Arc::default(),
@@ -169,14 +168,18 @@ impl Host {
         self.incarnation.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    fn installed(&self) -> MutexGuard<'_, Build> {
+        self.installed.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
     /// Runs one incarnation of the node, from its start until the host crashes.
     pub async fn live(self) -> turmoil::Result {
         self.lockstep.enter(Arc::clone(&self.clock_off_ms));
         let alive = Arc::new(AtomicBool::new(true));
-        let level = self.level.load(Ordering::Relaxed);
-        *self.incarnation() = Incarnation { alive: Arc::clone(&alive), level, ..Incarnation::default() };
+        let build = *self.installed();
+        *self.incarnation() = Incarnation { alive: Arc::clone(&alive), build, ..Incarnation::default() };
         let mut config = self.config.clone();
-        config.raft.level_known = level;
+        build.configure(&mut config);
         let mut disk = self.disk.live(Arc::clone(&alive));
         let (log, snapshots) = (self.disk.names("log"), self.disk.names("snapshots"));
         tracing::debug!(node = self.id, ?log, ?snapshots, "starting");
@@ -202,7 +205,7 @@ impl Host {
                 self.integrity.note_started();
                 self.incarnation().replica = Some(node.replica().clone());
                 // A build that was installed during the startup found no node to stop.
-                if self.level() != Some(self.level.load(Ordering::Relaxed)) {
+                if build != *self.installed() {
                     self.stop();
                 }
                 let ended = loop {
@@ -235,15 +238,16 @@ impl Host {
     /// Requests a graceful shutdown.
     pub fn stop(&self) {
         let mut incarnation = self.incarnation();
-        if incarnation.replica.is_some() && incarnation.ended.is_none() {
+        if incarnation.replica.is_some() && incarnation.ended.is_none() && !incarnation.stopping {
             incarnation.stopping = true;
             self.stop.notify_one();
         }
     }
 
-    /// Installs a build that supports this feature level. It takes effect at the next restart.
-    pub fn install(&self, level: u32) {
-        self.level.store(level, Ordering::Relaxed);
+    /// Installs a build, and restarts the node if it is running.
+    pub fn install(&self, build: Build) {
+        *self.installed() = build;
+        self.stop();
     }
 
     /// Adds the archive's target to the configuration, and restarts the node if it is running.
@@ -252,10 +256,10 @@ impl Host {
         self.stop();
     }
 
-    /// Returns the newest feature level that the running build supports, or `None` if the node is down.
-    pub fn level(&self) -> Option<u32> {
+    /// Returns the running build, or `None` if the node is down.
+    pub fn build(&self) -> Option<Build> {
         let incarnation = self.incarnation();
-        incarnation.replica.as_ref().map(|_| incarnation.level)
+        incarnation.replica.as_ref().map(|_| incarnation.build)
     }
 
     /// Requests a leadership transfer from this node.

@@ -12,7 +12,6 @@ use counterfoil_client::{
     Client, ClientError, ClientOptions, Session, SessionOptions, SessionReceiver, SessionSender, api, id_to_bytes,
     id_to_hex,
 };
-use counterfoil_core::rules::LEVEL_FIRST;
 use counterfoil_core::types::CommandId;
 use counterfoil_rng::Rng;
 
@@ -49,7 +48,7 @@ pub struct SharedState {
     ready: AtomicBool,
     /// Whether the clients may start.
     admitted: AtomicBool,
-    /// The feature level at which the cluster starts. Traders send only the commands of this level.
+    /// The feature level at which the cluster starts.
     pub initial_level: AtomicU32,
     /// Whether the clients must stop starting new operations.
     stopped: AtomicBool,
@@ -246,7 +245,7 @@ const RECENT_COMMANDS: usize = 32;
 pub fn client(nodes: &[u64]) -> Result<Client, ClientError> {
     let endpoints: Vec<String> = nodes.iter().map(|id| format!("http://{}:{CLIENT_PORT}", name(*id))).collect();
     let options = ClientOptions { deadline: Duration::from_secs(8), attempt: Duration::from_millis(1_200) };
-    Client::over(dial(), &endpoints, options).map(Client::with_fine_prices)
+    Client::over(dial(), &endpoints, options)
 }
 
 impl Trader {
@@ -358,7 +357,7 @@ impl Trader {
                     return Body::PostPending(api::PostPending {
                         transfer_id: command.id,
                         amount: 0,
-                        full_amount: false,
+                        full_amount: true,
                     });
                 }
             }
@@ -367,7 +366,7 @@ impl Trader {
                     return Body::VoidPending(api::VoidPending { transfer_id: command.id });
                 }
             }
-            3 if self.notes.initial_level.load(Ordering::Relaxed) > LEVEL_FIRST => {
+            3 => {
                 let earlier = self.earlier(|body| matches!(body, Body::Transfer(_)));
                 if let Some(api::Command { id, body: Some(Body::Transfer(mut back)), .. }) = earlier {
                     std::mem::swap(&mut back.debit_account_id, &mut back.credit_account_id);
@@ -431,7 +430,6 @@ impl Trader {
     fn terms(&mut self) -> api::NewOrder {
         let (some, none) = (1 + self.random.below(10), api::NewOrder::default());
         match self.random.below(10) {
-            _ if self.notes.initial_level.load(Ordering::Relaxed) == LEVEL_FIRST => none,
             0 => api::NewOrder { stop_price: 95 + some, ..none },
             1 => api::NewOrder { trail: some, stop_worst_price: 100, ..none },
             2 => api::NewOrder { display_quantity: some, ..none },
@@ -552,9 +550,10 @@ async fn receive_all(
 
 /// Returns the commands that create the assets, accounts and market, and fund every trader.
 fn preamble() -> Vec<Body> {
-    let kind = api::AssetKind::Currency.into();
-    let asset = |(asset_id, code): (u32, &str)| api::CreateAsset { asset_id, code: code.to_owned(), scale: 0, kind };
-    let mut bodies: Vec<Body> = ASSETS.into_iter().map(asset).map(Body::CreateAsset).collect();
+    let asset = |(asset_id, code): (u32, &str), scale, kind: api::AssetKind| {
+        Body::CreateAsset(api::CreateAsset { asset_id, code: code.to_owned(), scale, kind: kind.into() })
+    };
+    let mut bodies = vec![asset(ASSETS[0], 2, api::AssetKind::Currency), asset(ASSETS[1], 0, api::AssetKind::Security)];
     for account_id in ISSUER..FIRST_TRADER + TRADERS {
         let issuer = account_id == ISSUER;
         bodies.push(Body::CreateAccount(api::CreateAccount { account_id, issuer, ..Default::default() }));

@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use counterfoil_checker::{Checker, CoverageRequirements, Report, RunFacts, Verdict, raised_from};
-use counterfoil_core::rules::{LEVEL_FIRST, LEVEL_NEWEST};
+use counterfoil_core::rules::{LEVEL_FLOOR, LEVEL_NEWEST};
 use counterfoil_rng::Rng;
 use turmoil::{Builder, Sim};
 
@@ -30,7 +30,7 @@ use crate::mirror::Mirror;
 use crate::network_faults::{LATENCY_MS, Links};
 use crate::operator::{Membership, operate};
 use crate::sign_ins::{SIGN_IN_HOST, run_sign_ins};
-use crate::upgrade::raise_level;
+use crate::upgrade::{self, Build, watch_level};
 use crate::workload::{SharedState, Trader, WorkloadMix};
 
 /// The parameters of a run.
@@ -60,8 +60,6 @@ const SPARES: u64 = 3;
 const REPAIR_RATE: f64 = 0.02;
 /// Derives a separate random stream for upgrades, so that they do not affect the seed's other choices.
 const UPGRADES: u64 = 0x9E37_79B9_7F4A_7C15;
-/// The number of consecutive seeds whose upgrades start from the same feature level.
-const SEEDS_PER_LEVEL: u64 = 4;
 
 /// Access control is enabled for seeds that are multiples of this number. Other seeds are unaffected.
 pub const ACCESS_CONTROL_EVERY: u64 = 5;
@@ -103,7 +101,7 @@ pub enum ScheduledAction {
     Start(usize),
     FastDisk(usize),
     LoseDisk(Loss),
-    Replace(usize),
+    Replace(usize, Build),
     EnableArchive(usize),
 }
 
@@ -241,23 +239,16 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>, dir: &Path) -> Outcome {
         names.push("operator".to_owned());
     }
     let mut upgrades = Rng::new(options.seed ^ UPGRADES);
-    // The first release does not support access control, and a run with damage requires an archive at once.
-    let raised = (upgrades.below(2) == 0 && !access_control && !has_damage).then(Arc::<AtomicBool>::default);
-    let level = if raised.is_some() {
-        // The levels take turns, so that the first seeds run every migration, however many levels exist.
-        LEVEL_FIRST + (options.seed / SEEDS_PER_LEVEL % u64::from(LEVEL_NEWEST - LEVEL_FIRST)) as u32
-    } else {
-        LEVEL_NEWEST
-    };
-    notes.initial_level.store(level, Ordering::Relaxed);
+    // A run with damage controls the restarts itself.
+    let raised = (upgrades.below(2) == 0 && !has_damage).then(Arc::<AtomicBool>::default);
+    notes.initial_level.store(if raised.is_some() { LEVEL_FLOOR } else { LEVEL_NEWEST }, Ordering::Relaxed);
     let mut scheduled = Vec::new();
     if let Some(raised) = &raised {
-        for (at, host) in hosts.iter().enumerate().take(nodes as usize) {
-            host.install(level);
-            // Upgrade every node before the faults end.
-            scheduled.push((FAULTS_FROM_MS + upgrades.below(end_ms * 3 / 4), ScheduledAction::Replace(at)));
+        hosts[..nodes as usize].iter().for_each(|host| host.install(Build::Previous));
+        for step in upgrade::plan(&mut upgrades, nodes as usize, end_ms) {
+            scheduled.push((FAULTS_FROM_MS + step.after_ms, ScheduledAction::Replace(step.host_index, step.build)));
         }
-        sim.client("upgrader", raise_level(hosts.clone(), Arc::clone(&membership), Arc::clone(raised)));
+        sim.client("upgrader", watch_level(hosts.clone(), Arc::clone(&membership), Arc::clone(raised)));
         names.push("upgrader".to_owned());
     }
     if tuning.archiving.as_ref().is_some_and(|archiving| archiving.settings.is_enabled_late) {
@@ -510,7 +501,7 @@ impl World<'_> {
                 ScheduledAction::FastDisk(at) => self.hosts[at].disk.set_sync_us(SYNC_US),
                 ScheduledAction::Start(at) => self.start(at),
                 ScheduledAction::LoseDisk(loss) => self.lose_disk_now(loss),
-                ScheduledAction::Replace(at) => self.replace(at),
+                ScheduledAction::Replace(at, build) => self.hosts[at].install(build),
                 ScheduledAction::EnableArchive(at) => self.hosts[at].enable_archive(),
             }
         }
@@ -537,17 +528,11 @@ impl World<'_> {
         }
     }
 
-    /// Restarts the node on the newest build.
-    fn replace(&mut self, at: usize) {
-        self.hosts[at].install(LEVEL_NEWEST);
-        self.hosts[at].stop();
-    }
-
     fn heal(&mut self) {
         self.links.heal(&mut self.sim);
         for (_, what) in std::mem::take(&mut self.scheduled) {
             match what {
-                ScheduledAction::Replace(at) => self.replace(at),
+                ScheduledAction::Replace(at, build) => self.hosts[at].install(build),
                 ScheduledAction::EnableArchive(at) => self.hosts[at].enable_archive(),
                 _ => {}
             }

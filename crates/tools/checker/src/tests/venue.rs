@@ -28,12 +28,13 @@ fn foreign_venue_commands_are_reconstructed_from_records() {
     world.level = Some(counterfoil_core::rules::LEVEL_NEWEST);
     let (market_id, tier) = (MARKET, "vip".to_owned());
     let rates = Some(api::FeeRates { maker_fee: 0, taker_fee: 20_000 });
+    let clear = Some(api::ClearedSettings { all: true, ..Default::default() });
     for body in [
         Body::AmendMarket(api::AmendMarket { market_id, taker_fee: Some(50_000), ..Default::default() }),
         Body::SetFeeTier(api::SetFeeTier { tier: tier.clone(), market_id: 0, rates, unit_fees: None, clear: None }),
         Body::AssignFeeTier(api::AssignFeeTier { account_id: ANN, tier }),
         Body::SetReferencePrice(api::SetReferencePrice { market_id, price: 10, corrects_first_price: false }),
-        Body::SetAuctionRules(api::SetAuctionRules { market_id, ..Default::default() }),
+        Body::SetAuctionRules(api::SetAuctionRules { market_id, clear, ..Default::default() }),
         Body::SuspendMarket(api::SuspendMarket { market_id, suspended: true }),
         Body::SuspendMarket(api::SuspendMarket { market_id, suspended: false }),
         Body::CancelSessionAfter(api::CancelSessionAfter {
