@@ -6,7 +6,7 @@ use counterfoil_proto::keys;
 pub use counterfoil_proto::keys::id_bytes as id_to_bytes;
 use counterfoil_vocabulary::types::CommandId;
 
-/// Returns a non-zero id with 96 random bits. Every principal may use it, even with `server.strict_command_ids`.
+/// Returns a non-zero id with 96 random bits. Every principal may use it.
 ///
 /// The randomness comes from the standard library's hash keys, which the operating system seeds.
 #[must_use]

@@ -49,7 +49,7 @@ pub fn problems(observation: &Observation<'_>, backups: Backups<'_>) -> Vec<Prob
     report.check_security(observation);
     report.check_backups(backups, reference.sequence, time_of(reference));
     let statuses = if let Backups::Listed(statuses, _) = backups { statuses } else { &[] };
-    for condition in observation.conditions(statuses) {
+    for condition in observation.conditions() {
         // `check_backups` has named the nodes that have no target.
         if !statuses.is_empty() && ConditionKind::BACKUPS_NOT_CONFIGURED.matches(&condition) {
             continue;
@@ -167,13 +167,6 @@ impl Report {
             let remedy = "Grant roles with `ctl access grant`, then run `ctl access enable`";
             self.add("access", "access control is disabled".to_owned(), remedy);
         }
-        let message = "a request with a malformed token gets the roles of its client certificate";
-        let remedy = "Set server.strict_authorization = true";
-        self.add_for(with(|it| it.tls && !it.strict_authorization), "access", message, remedy);
-        let message = "one principal can use up another's idempotency keys";
-        let remedy =
-            "Make restricted principals send keys of the form PRINCIPAL/KEY, then set server.strict_command_ids = true";
-        self.add_for(with(|it| it.tls && !it.strict_command_ids), "access", message, remedy);
         if all().any(|(_, it)| it.single_sign_on) {
             let (message, remedy) = ("only other nodes accept the provider's tokens", "Set [oidc] on every node");
             self.add_for(with(|it| !it.single_sign_on), "single sign-on", message, remedy);
@@ -238,8 +231,6 @@ mod tests {
             let security = api::SecurityStatus {
                 tls: true,
                 access_control: true,
-                strict_authorization: true,
-                strict_command_ids: true,
                 certificate_expires_at: (NOW + DAY * 90).as_nanos() as u64,
                 revoked_certificates: 1,
                 revocations_hash: 7,
@@ -269,8 +260,11 @@ mod tests {
 
         fn problems(&self) -> Vec<String> {
             let listed = api::ListBackupsResponse { backups: vec![self.backup.clone()], ..Default::default() };
-            let found =
-                problems(&Observation::new(&self.nodes[0], &self.nodes), Backups::Listed(&self.statuses, &listed));
+            let mut nodes = self.nodes.clone();
+            for (node, (_, backups)) in nodes.iter_mut().zip(&self.statuses) {
+                node.health = Some(api::Health { conditions: crate::conditions::evaluate(node, Some(backups), None) });
+            }
+            let found = problems(&Observation::new(&nodes[0], &nodes), Backups::Listed(&self.statuses, &listed));
             found.into_iter().map(|problem| format!("{}: {}", problem.subject, problem.message)).collect()
         }
     }
@@ -289,8 +283,6 @@ mod tests {
         check(|it| it.nodes[1].security = None, "tls: node 2: this version");
         check(|it| it.security(1).tls = false, "tls: node 2: TLS is disabled");
         check(|it| it.security(0).access_control = false, "access: access control is disabled");
-        check(|it| it.security(2).strict_command_ids = false, "access: node 3: one principal can use up");
-        check(|it| it.security(2).strict_authorization = false, "access: node 3: a request with a malformed token");
         check(|it| it.security(2).certificate_expires_at = 1, "certificates: the certificate or a CA of node 3 has");
         check(|it| it.security(1).revocations_hash = 5, "certificates: node 2: a certificate that another");
         check(|it| it.security(1).single_sign_on = true, "single sign-on: nodes 1, 3: only other nodes");
