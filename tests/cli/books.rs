@@ -132,10 +132,10 @@ fn a_dry_run_predicts_the_import_of_a_chart_and_a_journal() {
 
     let conflicting = books.file("accounts.csv", "Name,Type\nshop:sales,Equity\n");
     books.assert_fails(journal, &["--accounts", &conflicting], 1, &["shop:sales (line 2) has the type revenue"]);
-    let numbered = books.file("accounts.csv", "Name,Nr\nshop:till,1\n");
+    let numbered = books.file("accounts.csv", "Name,Nr,Type\nshop:till,1,Asset\n");
     let options = ["--accounts", &numbered, "--account-columns", "number=Nr"];
     books.assert_fails(journal, &options, 1, &["shop:till cannot have the number 1"]);
-    books.file("accounts.csv", "Name,Nr\nshop:till,777\n");
+    books.file("accounts.csv", "Name,Nr,Type\nshop:till,777,Asset\n");
     assert_eq!((books.import(journal, &options), books.account("shop:till").account_id), ([0, 3], 777));
 }
 
@@ -180,7 +180,7 @@ fn a_wallet_becomes_an_issuer_only_on_request() {
     let books = Books::start();
     let spend = "1,2024-01-10,wallets:ann,income:sales,30\n";
     let journal = format!("{NUMBERED}{spend}2,2024-01-20,assets:bank,wallets:ann,25\n");
-    books.assert_fails(&journal, &[], 3, &["INSUFFICIENT_AVAILABLE", "wallets:ann (new) is 5.00 USD short on line 2"]);
+    books.assert_fails(&journal, &[], 1, &["no type: wallets:ann."]);
 
     let funded = format!("{journal}3,2024-01-25,assets:bank,wallets:ann,5\n");
     let (code, _, notes) = books.run(&funded, &["--type", "wallets=liability"]);
@@ -190,8 +190,14 @@ fn a_wallet_becomes_an_issuer_only_on_request() {
     assert_eq!(["2024-01-10", ""].map(|date| books.balance("wallets:ann", date)), [3_000, 0]);
 
     let overdrawn = format!("{NUMBERED}4,2024-02-01,wallets:ann,income:sales,1\n");
-    books.assert_fails(&overdrawn, &["--issuer", "wallets"], 3, &["wallets:ann (existing) is 1.00 USD short"]);
-    let (code, _, notes) = books.run(overdrawn.replace("ann", "bob"), &["--issuer", "wallets"]);
+    books.assert_fails(
+        &overdrawn,
+        &["--issuer", "wallets"],
+        3,
+        &["INSUFFICIENT_AVAILABLE", "wallets:ann (existing) is 1.00 USD short on line 2"],
+    );
+    let (code, _, notes) =
+        books.run(overdrawn.replace("ann", "bob"), &["--issuer", "wallets", "--type", "wallets=liability"]);
     assert!(code == 0 && notes.contains("permanently go below zero: wallets:bob"), "{notes}");
     assert!(books.account("wallets:bob").issuer);
 
@@ -402,9 +408,9 @@ fn a_prefix_selects_one_of_several_books_with_the_same_label() {
         let row = |id| format!("{id},2024-03-01,{tenant}:cash,{tenant}:capital,{id}\n");
         format!("{NUMBERED}{}", String::from_iter((1..=count).map(row)))
     };
-    assert_eq!(books.import(journal("club", 3), &["--issuer", "club"]), [3, 0]);
+    assert_eq!(books.import(journal("club", 3), &["--issuer", "club", "--type", "club=equity"]), [3, 0]);
     books.assert_fails(&journal("shop", 1), &["--issuer", "shop"], 1, &["--value '(books)=shop'"]);
-    let shop = ["--issuer", "shop", "--value", "(books)=shop"];
+    let shop = ["--issuer", "shop", "--type", "shop=equity", "--value", "(books)=shop"];
     assert_eq!(books.import(journal("shop", 1), &shop), [1, 0]);
     assert_eq!(books.import(journal("shop", 2), &shop), [1, 1]);
     assert_eq!(books.import(journal("club", 4), &["--value", "(books)=club"]), [1, 3]);
