@@ -11,26 +11,29 @@ use counterfoil_proto::fine_prices;
 // A lookup by string would parse the name for every request.
 static LEVEL_HEADER: HeaderName = HeaderName::from_static(api_level::METADATA);
 
-/// Returns the level that a request declares, or the default. `level` returns the cluster's feature level.
+/// Returns the level that a request declares, if any. `level` returns the cluster's feature level.
 ///
 /// # Errors
 /// Returns an error if this node does not serve the declared level.
-pub fn declared(headers: &HeaderMap, level: impl FnOnce() -> u32) -> Result<ApiLevel, ApiError> {
+pub fn declared(headers: &HeaderMap, level: impl FnOnce() -> u32) -> Result<Option<ApiLevel>, ApiError> {
     let mut values = headers.get_all(&LEVEL_HEADER).iter();
-    let Some(value) = values.next() else { return Ok(ApiLevel::default()) };
+    let Some(value) = values.next() else { return Ok(None) };
     if values.any(|other| other != value) {
         return Err(Invalid::not_allowed(api_level::METADATA, "is given twice, with different values").into());
     }
-    value.to_str().map_or(Err(InvalidApiLevel::Malformed), str::parse).map_err(|invalid| match invalid {
+    value.to_str().map_or(Err(InvalidApiLevel::Malformed), str::parse).map(Some).map_err(|invalid| match invalid {
         InvalidApiLevel::TooNew(needed) => ApiError::LevelTooLow { needed, level: level() },
         invalid => Invalid::new(api_level::METADATA, Reason::OutOfRange, invalid.to_string()).into(),
     })
 }
 
-/// Adds the declarations to a forwarded request. Without them, a leader of version 0.4.0 would apply its old meanings
-/// during a rolling upgrade, and refuse fine prices.
-pub fn pass_on(level: ApiLevel, metadata: &mut MetadataMap) {
-    metadata.insert(api_level::METADATA, level.number().into());
+/// Repeats the caller's declaration in a forwarded request, so that the leader alone decides its meaning: a leader of version
+/// 0.4.0 recognises the retry of an undeclared request only if it is undeclared too. Such a leader also refuses fine prices
+/// unless they are declared.
+pub fn pass_on(level: Option<ApiLevel>, metadata: &mut MetadataMap) {
+    if let Some(level) = level {
+        metadata.insert(api_level::METADATA, level.number().into());
+    }
     metadata.insert(fine_prices::METADATA, MetadataValue::from_static(fine_prices::DECLARED));
 }
 
@@ -38,7 +41,7 @@ pub fn pass_on(level: ApiLevel, metadata: &mut MetadataMap) {
 mod tests {
     use super::*;
 
-    fn level_of(values: &[&str]) -> Result<ApiLevel, ApiError> {
+    fn level_of(values: &[&str]) -> Result<Option<ApiLevel>, ApiError> {
         let mut headers = HeaderMap::new();
         for value in values {
             headers.append(&LEVEL_HEADER, value.parse().expect("a header value"));
@@ -47,11 +50,14 @@ mod tests {
     }
 
     #[test]
-    fn a_forwarded_request_always_declares_a_level_and_fine_prices() {
-        for (values, expected) in [(&[][..], "5"), (&["5"][..], "5"), (&["6"][..], "6")] {
+    fn a_forwarded_request_keeps_its_level_and_declares_fine_prices() {
+        for values in [&[][..], &["5"], &["6"]] {
             let mut metadata = MetadataMap::new();
             pass_on(level_of(values).expect("a valid declaration"), &mut metadata);
-            assert_eq!(metadata.get(api_level::METADATA).expect("a level"), expected);
+            assert_eq!(
+                metadata.get(api_level::METADATA).and_then(|level| level.to_str().ok()),
+                values.first().copied()
+            );
             assert!(metadata.contains_key(fine_prices::METADATA));
         }
     }

@@ -340,7 +340,7 @@ impl<'a, N: Fn() -> Option<Timestamp>> BatchBuilder<'a, N> {
         }
         if let Some(refusal) = refusal {
             disarm(&mut command);
-            self.meta.old_retries.note_refused(command.key(), refusal);
+            self.meta.old_retries.note_refused(self.meta.commands.len(), &command, refusal);
         }
         self.meta.push(wire.id, &command, &mut self.batch, caller);
         Ok(())

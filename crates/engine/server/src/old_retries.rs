@@ -6,18 +6,18 @@
 //! | The command today | First attempt | Retry |
 //! | --- | --- | --- |
 //! | gains fields | It has another fingerprint | The ledger reports a reused id. That becomes a duplicate if the record has the fingerprint of the command as it was sent |
-//! | is refused | It was accepted | It is refused unless the caller has used its id. It then goes to the ledger [disarmed](disarm), which reports a duplicate or a reused id |
+//! | is refused | It was accepted | It is refused unless its id is in use. It then goes to the ledger [disarmed](disarm), which reports a duplicate or a reused id |
 //!
 //! The history is read only for a request that would otherwise fail, and neither case can execute an old meaning.
 
 use crate::auth::authenticate::Caller;
 use crate::errors::ApiError;
-use crate::history::{EventReader, History, HistoryReader};
+use crate::history::{EventReader, History, HistoryReader, ReadFault};
 use crate::limits::ARCHIVE_RESULT_TIMEOUT;
 use crate::reads::Reads;
 use counterfoil_core::command::CommandKey;
 use counterfoil_core::event::Origin;
-use counterfoil_core::types::{OwnerId, PrincipalId, Sequence};
+use counterfoil_core::types::{OwnerId, PrincipalId, Sequence, Timestamp};
 use counterfoil_core::{Command, Ledger};
 use counterfoil_proto::convert::request::Consistency;
 use counterfoil_proto::convert::settings::clear_field;
@@ -32,8 +32,17 @@ const NO_OWNER: OwnerId = OwnerId(u64::MAX);
 pub struct OldRetries {
     /// The commands that have gained fields, as they were sent, each with its index in the request.
     completed: Vec<(usize, Box<pb::Command>)>,
-    /// The commands that are valid only as retries, each with the error that it gets otherwise.
-    refused: Vec<(CommandKey, Invalid)>,
+    refused: Vec<RefusedCommand>,
+}
+
+/// A command that is valid only as a retry.
+#[derive(Debug, Clone)]
+struct RefusedCommand {
+    key: CommandKey,
+    /// The command's fingerprint today, and in its old form if it has one.
+    fingerprints: [Option<u64>; 2],
+    /// The error if the command is new.
+    refusal: Invalid,
 }
 
 /// Makes the ledger reject a command unless it is a retry, without changing its fingerprint. The command is safe even if
@@ -49,9 +58,11 @@ impl OldRetries {
         self.completed.push((index, sent));
     }
 
-    /// Notes a [disarmed](disarm) command.
-    pub fn note_refused(&mut self, key: CommandKey, refusal: Invalid) {
-        self.refused.push((key, refusal));
+    /// Notes the [disarmed](disarm) command with this index.
+    #[cold]
+    pub fn note_refused(&mut self, index: usize, command: &Command, refusal: Invalid) {
+        let fingerprints = [Some(command.fingerprint()), self.old_form(index).map(|form| form.fingerprint)];
+        self.refused.push(RefusedCommand { key: command.key(), fingerprints, refusal });
     }
 
     /// Returns whether the request must pass [`Self::check_refused`] before it is queued.
@@ -59,8 +70,8 @@ impl OldRetries {
         !self.refused.is_empty()
     }
 
-    /// Checks that each refused command has an id that is in use. Another principal's use of the id counts only if the
-    /// caller may read everything, so that the response does not reveal it.
+    /// Checks that each refused command has an id that is in use. Another principal's use of the id counts only if it was the
+    /// same command, or if the caller may read everything, so that the response does not reveal other keys.
     ///
     /// # Errors
     /// Returns the refusal of the first new command, or an error if the history cannot be read.
@@ -68,16 +79,20 @@ impl OldRetries {
         let state = reads.inspect(Consistency::Linearizable, |ledger: &Ledger| ledger.horizons().keys).await?;
         let (horizon, last) = (state.value, state.sequence);
         let (refused, by, reads_all) = (self.refused.clone(), caller.id(), !caller.needs_redaction());
-        let is_visible = move |origin: Origin| reads_all || [by, PrincipalId(0)].contains(&origin.by);
         let first_new = move |reader: &HistoryReader| {
             let mut events = EventReader::new(reader);
-            for (key, refusal) in refused {
+            for RefusedCommand { key, fingerprints, refusal } in refused {
                 // A command that waits for approval has not used its id yet, but its request has a key of its own.
                 let first = match reader.command(&key, horizon, last)? {
                     None => reader.command(&key.of_request(by), horizon, last)?,
                     first => first,
                 };
                 let Some(first) = first else { return Ok(Some(refusal)) };
+                let is_visible = |origin: Origin| {
+                    reads_all
+                        || [by, PrincipalId(0)].contains(&origin.by)
+                        || fingerprints.contains(&Some(origin.fingerprint))
+                };
                 if !events.record(first)?.view().origin.is_some_and(is_visible) {
                     return Ok(Some(refusal));
                 }
@@ -112,17 +127,39 @@ pub struct OldForm {
     fingerprint: u64,
 }
 
-impl OldForm {
-    /// Returns whether the record at `first` can be a first attempt in an old form. After the upgrade, a command has that
-    /// form only if it resets its settings on purpose, and it is then a different command.
-    pub fn may_be_at(ledger: &Ledger, first: Sequence) -> bool {
-        first <= ledger.level_6_after()
-    }
+/// What the state knows about the record that has used an id.
+#[derive(Debug, Clone, Copy)]
+pub struct FirstUse {
+    first: Sequence,
+    /// The last event of a command in an old form. Since then, a command has that form only if it resets its settings on
+    /// purpose, and it is then a different command.
+    last_old: Sequence,
+    horizon: Sequence,
+    /// Whether the record is that of a request that waits for approval.
+    is_waiting: bool,
+}
 
-    /// Returns whether this command made the record. The record of a request for approval is its result only while the
-    /// request `is_waiting`.
-    pub fn made(self, origin: Origin, is_waiting: bool) -> bool {
-        origin.fingerprint == self.fingerprint && (origin.key == self.key || is_waiting)
+impl FirstUse {
+    /// Describes the record that starts at `first`.
+    pub fn at(first: Sequence, ledger: &Ledger, now: Timestamp) -> Self {
+        let is_waiting = ledger.is_request_waiting(first, now);
+        Self { first, last_old: ledger.level_6_after(), horizon: ledger.horizons().keys, is_waiting }
+    }
+}
+
+impl OldForm {
+    /// Returns whether this command made the record with this origin.
+    ///
+    /// # Errors
+    /// Returns an error if the history cannot be read.
+    pub fn made(self, origin: Origin, used: FirstUse, reader: &HistoryReader) -> Result<bool, ReadFault> {
+        // The record of a request for approval is the command's result only while the request waits.
+        if origin.fingerprint != self.fingerprint || (origin.key != self.key && !used.is_waiting) {
+            return Ok(false);
+        }
+        // A command that was requested before the upgrade may have been approved after it.
+        Ok(used.first <= used.last_old
+            || reader.command(&self.key.of_request(origin.by), used.horizon, used.last_old)?.is_some())
     }
 }
 
@@ -132,7 +169,7 @@ mod tests {
     use counterfoil_core::command::Proposal;
     use counterfoil_core::reply::Summary;
     use counterfoil_core::rules::LEVEL_NEWEST;
-    use counterfoil_core::types::{LogIndex, Stamp, Term, Timestamp};
+    use counterfoil_core::types::{LogIndex, Stamp, Term};
     use counterfoil_core::{Effects, MemoryHistory, Rejection};
 
     #[test]

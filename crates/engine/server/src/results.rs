@@ -18,12 +18,12 @@ use crate::endings::EndedOrders;
 use crate::errors::ApiError;
 use crate::history::{EventReader, History, HistoryReader};
 use crate::limits::ARCHIVE_RESULT_TIMEOUT;
-use crate::old_retries::OldForm;
+use crate::old_retries::{FirstUse, OldForm};
 use crate::query::ending;
 use crate::reads::Reads;
 use crate::sequencer::Part;
 use counterfoil_core::command::OrderRef;
-use counterfoil_core::event::{Origin, Outcome};
+use counterfoil_core::event::Outcome;
 use counterfoil_core::reply::{OrderSummary, Summary};
 use counterfoil_core::types::{AccountId, PlantId, PrincipalId, Sequence, Timestamp};
 use counterfoil_core::{Effects, Ledger, Rejection};
@@ -183,7 +183,7 @@ impl ResponseBuilder {
             if let Outcome::IdReused { sequence: first @ Sequence(1..) } = outcomes(&parts[part])[offset] {
                 let (fingerprint, old_form) = (meta.fingerprints.get(index).copied(), meta.old_retries.old_form(index));
                 if fingerprint.is_some() || old_form.is_some() {
-                    reused.push(ReusedId { first, part, offset, fingerprint, old_form, is_waiting: false });
+                    reused.push(ReusedId { first, part, offset, fingerprint, old_form });
                 }
             }
         }
@@ -203,21 +203,15 @@ impl ResponseBuilder {
         reused.sort_unstable_by_key(|it| it.first);
         let last = reused.last().map_or(Sequence(0), |it| it.first);
         let inspect = move |ledger: &Ledger| {
-            for it in &mut reused {
-                it.old_form = it.old_form.filter(|_| OldForm::may_be_at(ledger, it.first));
-                it.is_waiting = ledger.is_request_waiting(it.first, now);
-            }
-            reused
+            reused.into_iter().map(|it| (it, FirstUse::at(it.first, ledger, now))).collect::<Vec<_>>()
         };
         let reused = self.reads.inspect(Consistency::AtLeast(last), inspect).await?.value;
         let read = move |reading: &HistoryReader| {
             let mut events = EventReader::new(reading);
-            for ReusedId { first, part, offset, fingerprint, old_form, is_waiting } in reused {
-                let is_retry = |origin: Origin| {
-                    (origin.by == by && Some(origin.fingerprint) == fingerprint)
-                        || old_form.is_some_and(|form| form.made(origin, is_waiting))
-                };
-                if events.record(first)?.view().origin.is_some_and(is_retry) {
+            for (ReusedId { first, part, offset, fingerprint, old_form }, used) in reused {
+                let Some(origin) = events.record(first)?.view().origin else { continue };
+                let is_own = origin.by == by && Some(origin.fingerprint) == fingerprint;
+                if is_own || old_form.map_or(Ok(false), |form| form.made(origin, used, reading))? {
                     let part = &mut parts[part];
                     Arc::make_mut(&mut part.applied.effects).outcomes[part.first + offset] =
                         Outcome::Duplicate { sequence: first };
@@ -325,8 +319,6 @@ struct ReusedId {
     /// The command's fingerprint, if the caller has a principal id.
     fingerprint: Option<u64>,
     old_form: Option<OldForm>,
-    /// Whether the record is that of a request that waits for approval.
-    is_waiting: bool,
 }
 
 /// A command that was rejected because its order was no longer open.

@@ -422,7 +422,7 @@ impl Gate {
 /// Returns the caller's API level, if the RPC cannot be served at the feature level that this node has applied. The floor
 /// covers the default API level.
 fn unmet_api_level(&(path, ..): &Rpc, caller: &Caller) -> Option<ApiLevel> {
-    let declared = caller.api_level();
+    let declared = caller.api_level()?;
     let is_unmet = declared > ApiLevel::default() && declared.number() > caller.access_policy().level;
     (is_unmet && api_level::is_enforced_for(path)).then_some(declared)
 }

@@ -59,7 +59,7 @@ pub struct Caller {
     has_derived_ids: bool,
     /// `oidc.session_minutes`, if the node has an identity provider.
     provider_session_minutes: Option<u16>,
-    api_level: ApiLevel,
+    api_level: Option<ApiLevel>,
     quota: Option<Arc<Quota>>,
     /// The request's span, if it is traced.
     within: Option<SpanContext>,
@@ -182,7 +182,7 @@ impl Caller {
             is_node: true,
             has_derived_ids: false,
             provider_session_minutes: None,
-            api_level: ApiLevel::OLDEST,
+            api_level: None,
             quota: None,
             within: None,
         }
@@ -207,9 +207,9 @@ impl Caller {
         self.provider_session_minutes.map(|minutes| Duration::from_mins(minutes.into()))
     }
 
-    /// Returns the lowest feature level that the caller requires.
+    /// Returns the lowest feature level that the caller requires, if it has declared one.
     #[must_use]
-    pub const fn api_level(&self) -> ApiLevel {
+    pub const fn api_level(&self) -> Option<ApiLevel> {
         self.api_level
     }
 

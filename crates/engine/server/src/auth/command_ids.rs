@@ -2,7 +2,8 @@
 //!
 //! The ids of trading commands are unique per account. All other ids are shared, because any permitted principal can
 //! refer to a transfer by its id. A principal with a role over everything may use any of them. Every other principal
-//! may use only its own keys and ids that cannot be guessed, so the ids that the ledger has stored keep their meaning.
+//! may use only its own keys, those of its groups, and ids that cannot be guessed. The ids that the ledger has stored
+//! therefore keep their meaning.
 
 use std::time::Duration;
 
@@ -11,13 +12,14 @@ use counterfoil_core::event::Right;
 use counterfoil_core::types::{Over, PrincipalName, Role};
 use counterfoil_proto::convert::Invalid;
 use counterfoil_proto::keys::{as_text, is_import_key, is_random_id};
+use counterfoil_replication::Principals;
 
 /// The shared command ids that a caller may use.
 #[derive(Debug, Clone, Copy)]
 pub enum SharedIds {
     /// All of them.
     All,
-    /// Only this principal's own keys, random ids, and the keys of imports.
+    /// Only the keys of this principal and of its groups, random ids, and the keys of imports.
     PrivateTo(PrincipalName),
 }
 
@@ -40,26 +42,37 @@ impl SharedIds {
     #[inline]
     pub fn check(self, id: &[u8], caller: &Caller) -> Result<(), Invalid> {
         let Self::PrivateTo(name) = self else { return Ok(()) };
-        let (principals, name) = (caller.principals(), name.as_str());
+        let principals = caller.principals();
         if is_random_id(id, Duration::from_nanos(principals.now().0)) || is_import_key(id) {
             return Ok(());
         }
-        let exists = |other: &str| PrincipalName::new(other).is_some_and(|other| principals.named(other).is_some());
-        let remedy = match as_text(id) {
-            Some(key) if is_own_key(key, name, exists) => return Ok(()),
-            Some(key) if is_own_key(&format!("{name}/{key}"), name, exists) => format!("the key \"{name}/{key}\""),
-            _ => format!("a text key of the form \"{name}/KEY\""),
+        let is_own = |key: &str| {
+            let owner = owner_of(key, |other| other == name || principals.named(other).is_some());
+            owner.is_some_and(|owner| owner == name || acts_for(name, owner, principals))
         };
-        let message = format!("could be another principal's id: send {remedy}, or a random UUID as a text key");
+        let remedy = match as_text(id) {
+            Some(key) if is_own(key) => return Ok(()),
+            Some(key) if is_own(&format!("{name}/{key}")) => format!("the key \"{name}/{key}\""),
+            Some(_) => format!("a key of the form \"{name}/KEY\""),
+            None => format!("a random UUID as a text key instead of 16 bytes, or a key of the form \"{name}/KEY\""),
+        };
+        let message = format!(
+            "could be another principal's id: send {remedy}. If you sent this id before, check its result first"
+        );
         Err(Invalid::not_allowed("id", &message))
     }
 }
 
-/// Returns whether a key has the form `NAME/...`. A name can have slashes too, so the key belongs to the longest name that
-/// `exists`.
-fn is_own_key(key: &str, name: &str, exists: impl Fn(&str) -> bool) -> bool {
-    let mut owners = key.match_indices('/').map(|(slash, _)| &key[..slash]).skip_while(|owner| *owner != name);
-    owners.next().is_some() && !owners.any(exists)
+/// Returns the principal that owns a key of the form `NAME/...`. A name can have slashes too, so the key belongs to the longest
+/// name that `exists`.
+fn owner_of(key: &str, exists: impl Fn(PrincipalName) -> bool) -> Option<PrincipalName> {
+    key.rmatch_indices('/').filter_map(|(slash, _)| PrincipalName::new(&key[..slash])).find(|name| exists(*name))
+}
+
+/// Returns whether a principal has one of a group's roles that can send commands. A tenant's programs share keys this way.
+fn acts_for(member: PrincipalName, group: PrincipalName, principals: &Principals) -> bool {
+    let over = Over::SameAs(principals.id_of(group));
+    principals.named(member).is_some_and(|it| it.roles().any(|right| right.over == over && right.role != Role::Reader))
 }
 
 #[cfg(test)]
@@ -69,7 +82,8 @@ mod tests {
     #[test]
     fn a_key_belongs_to_at_most_one_principal() {
         const NAMES: [&str; 3] = ["ann", "ann/desk", "an"];
-        let owners = |key| NAMES.map(|name| is_own_key(key, name, |other| NAMES.contains(&other)));
+        let owner = |key| owner_of(key, |name| NAMES.contains(&name.as_str()));
+        let owners = |key| NAMES.map(|name| owner(key) == PrincipalName::new(name));
         assert_eq!(owners("ann/17"), [true, false, false]);
         assert_eq!(owners("ann/order-17/refund"), [true, false, false]);
         assert_eq!(owners("ann/desk"), [true, false, false]);
