@@ -1,10 +1,10 @@
-//! No field is silently dropped: the server refuses unknown fields, and the client refuses those above the cluster's level.
+//! No field is silently dropped: the server refuses unknown fields.
 
 use std::net::TcpListener;
 use std::time::Duration;
 
 use bytes::Bytes;
-use counterfoil::client::{ApiRequest, Client, ClientError, ClientOptions, Refusal, SessionOptions};
+use counterfoil::client::{ApiRequest, Refusal};
 use counterfoil::config::MemberConfig;
 use counterfoil::net::dial_tcp;
 use counterfoil::proto::{PassThroughCodec, rpc, v1 as pb};
@@ -24,11 +24,15 @@ fn nested(number: u32, message: &Vec<u8>) -> Vec<u8> {
     encoded
 }
 
-/// Returns a command whose order has a field that no version knows.
-fn order_of_a_newer_client() -> Vec<u8> {
+/// Returns a field that no version knows.
+fn unknown_field() -> Vec<u8> {
     let mut field = Vec::new();
     encoding::uint64::encode(UNKNOWN, &1, &mut field);
-    [sell(ANN, 1, 90).encode_to_vec(), nested(30, &field)].concat()
+    field
+}
+
+fn order_of_a_newer_client() -> Vec<u8> {
+    [sell(ANN, 1, 90).encode_to_vec(), nested(30, &unknown_field())].concat()
 }
 
 async fn refusal_of<R: ApiRequest>(node: &TestNode, request: Vec<u8>) -> Option<Refusal> {
@@ -58,19 +62,21 @@ async fn refusals(node: &TestNode) -> Vec<Refusal> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn every_node_refuses_an_unknown_field_from_level_4() {
-    let fields = ["command.new_order.999", "commands[1].new_order.999", "commands[0].new_order.999"];
-    for (level, expected) in [(3, &[][..]), (4, &fields[..])] {
-        let cluster = TestCluster::start_with(3, |config| config.raft.level_known = level).await;
-        set_up(&cluster.nodes[cluster.leader().await]).await;
-        for node in &cluster.nodes {
-            node.wait_until_serving().await;
-            let refusals = refusals(node).await;
-            assert!(refusals.iter().all(|refusal| refusal.reason == "UNKNOWN_FIELD"), "{refusals:?}");
-            assert_eq!(refusals.iter().map(|refusal| &refusal.field).collect::<Vec<_>>(), expected);
-        }
-        cluster.stop().await;
+async fn every_node_refuses_an_unknown_field() {
+    let expected =
+        ["command.new_order.999", "commands[1].new_order.999", "commands[0].new_order.999", "999", "999", "999"];
+    let cluster = TestCluster::start(3).await;
+    set_up(&cluster.nodes[cluster.leader().await]).await;
+    for node in &cluster.nodes {
+        node.wait_until_serving().await;
+        let mut refusals = refusals(node).await;
+        refusals.extend(refusal_of::<pb::ListAssetsRequest>(node, unknown_field()).await);
+        refusals.extend(refusal_of::<pb::ListTickersRequest>(node, unknown_field()).await);
+        refusals.extend(refusal_of::<pb::WatchRequest>(node, unknown_field()).await);
+        assert!(refusals.iter().all(|refusal| refusal.reason == "UNKNOWN_FIELD"), "{refusals:?}");
+        assert_eq!(refusals.iter().map(|refusal| &refusal.field).collect::<Vec<_>>(), expected);
     }
+    cluster.stop().await;
 }
 
 /// The leader asks every member for its level, so a silent member prolongs the time before the level is chosen.
@@ -93,31 +99,5 @@ async fn a_new_cluster_does_not_refuse_new_fields_while_it_chooses_its_level() {
     };
     let all = futures::future::join_all(cluster.nodes.iter().map(execute));
     tokio::time::timeout(TIMEOUT, all).await.expect("every node executes the command");
-    cluster.stop().await;
-}
-
-/// A node's own error does not name the field, so these refusals are the client's.
-#[tokio::test(flavor = "multi_thread")]
-async fn the_client_refuses_fields_and_values_above_the_level_of_the_cluster() {
-    let cluster = TestCluster::start_with(1, |config| config.raft.level_known = 1).await;
-    set_up(&cluster.nodes[cluster.leader().await]).await;
-    let client = Client::new(&[&cluster.only().endpoint], ClientOptions::default()).expect("a client");
-    let mut session = client.session(SessionOptions::default());
-    let plain = || order(ANN, pb::Side::Sell, 1, 90);
-    for (field, order) in [
-        ("trail_rate", pb::NewOrder { trail_rate: 1, ..plain() }),
-        ("time_in_force", pb::NewOrder { time_in_force: pb::TimeInForce::Day.into(), ..plain() }),
-    ] {
-        let newer = command(Body::NewOrder(order));
-        let Err(ClientError::Refused(refusal)) = client.execute(newer.clone()).await else { panic!("{field}") };
-        assert_eq!((refusal.reason.as_str(), refusal.field), ("LEVEL_TOO_LOW", format!("command.new_order.{field}")));
-
-        session.sender.send(vec![sell(ANN, 1, 90), newer]).await.expect("an open session");
-        session.sender.send(vec![sell(ANN, 1, 90)]).await.expect("an open session");
-        let mut next = async || session.receiver.next().await.expect("no error").expect("a response").results;
-        assert_eq!(next().await.expect_err("too new").field, format!("commands[1].new_order.{field}"));
-        assert_eq!(next().await.expect("the session continues").len(), 1);
-    }
-    drop(session);
     cluster.stop().await;
 }

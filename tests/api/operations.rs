@@ -220,7 +220,9 @@ async fn an_operation_is_a_retry_of_the_commands_that_an_older_client_sent() {
     assert!(is_duplicate(ok(operations(node).refund_transfer(refund).await).result));
 
     // The client was interrupted between the definition and the exact cost. Only its own retry may add the cost.
-    let id = node.accept(command(Body::DefineItem(item(node, WHEEL).await.definition()))).await.id;
+    let clear = Some(pb::ClearedSettings { all: true, ..Default::default() });
+    let definition = pb::DefineItem { clear, ..item(node, WHEEL).await.definition() };
+    let id = node.accept(command(Body::DefineItem(definition))).await.id;
     let cost_id = id_to_bytes(derived_id(&[b"fine cost", &id]));
     let fine_cost = Some(150_250_000);
     let save = pb::SaveItemRequest { id, asset_id: WHEEL, currency_asset_id: USD, fine_cost, ..Default::default() };

@@ -1,9 +1,8 @@
-//! Field presence: at API level 5, zero does not mean "everything", and an omitted setting is not reset.
+//! Field presence: zero does not mean "everything", and an omitted setting is not reset.
 
 use std::collections::BTreeMap;
 
-use counterfoil::client::{ApiLevel, Client, ClientError, ClientOptions, id_to_hex};
-use counterfoil::proto::api_level::{METADATA, WARNING_METADATA};
+use counterfoil::client::{ClientError, id_to_hex};
 use counterfoil::proto::{schema, v1 as pb};
 use hyper::StatusCode;
 use pb::command::Body;
@@ -11,8 +10,9 @@ use prost_reflect::{FieldDescriptor, Kind, MessageDescriptor};
 use serde_json::{Value, json};
 
 use super::http::client::HttpClient;
-use super::node::{AAPL, ANN, BOB, MARKET, TestCluster, TestNode, USD, account, command, fresh_id, set_up, transfer};
+use super::node::{AAPL, ANN, BOB, MARKET, TestCluster, USD, account, command, fresh_id, set_up, transfer};
 use super::production::{FLEET, PLANT, SHELF, WHEEL, WORKS, YARD, stock};
+use crate::support::books::client_of;
 
 /// Returns the fields of a message and of the messages in it, each with whether it is in a replaced definition.
 fn walk(message: &MessageDescriptor, is_replaced: bool) -> Vec<(FieldDescriptor, bool)> {
@@ -73,26 +73,21 @@ fn every_numeric_or_optional_field_is_classified() {
     assert!(unused.is_empty(), "remove these fields from tests/api/presence/fields.txt: {unused:#?}");
 }
 
-async fn post(web: &HttpClient, level: u32, method: &str, body: Value) -> (StatusCode, Value) {
+async fn post(web: &HttpClient, method: &str, body: Value) -> (StatusCode, Value) {
     let request = hyper::Request::post(format!("/v1/{method}")).header("content-type", "application/json");
-    let (status, _, response) =
-        web.send(0, request.header(METADATA, level).body(body.to_string().into()).unwrap()).await;
+    let (status, _, response) = web.send(0, request.body(body.to_string().into()).unwrap()).await;
     (status, response)
 }
 
-async fn execute(web: &HttpClient, level: u32, kind: &str, body: &Value) -> (StatusCode, Value) {
+async fn execute(web: &HttpClient, kind: &str, body: &Value) -> (StatusCode, Value) {
     let mut command = json!({ "key": format!("presence {}", id_to_hex(&fresh_id())) });
     command[kind] = body.clone();
-    post(web, level, "CommandService/Execute", json!({ "command": command })).await
-}
-
-fn client_at(node: &TestNode, level: u32) -> Client {
-    Client::new(&[&node.endpoint], ClientOptions::default()).unwrap().with_api_level(ApiLevel::new(level).unwrap())
+    post(web, "CommandService/Execute", json!({ "command": command })).await
 }
 
 #[track_caller]
 fn assert_zero_refused((status, response): (StatusCode, Value)) {
-    assert!(status == StatusCode::BAD_REQUEST && response.to_string().contains("omit it"), "{response}");
+    assert!(status == StatusCode::BAD_REQUEST && response["reason"] == "OUT_OF_RANGE", "{response}");
 }
 
 /// Returns whether a field is a setting that can have any value, whatever the others are. Another test has the other two.
@@ -153,6 +148,12 @@ fn with_settings(subject: &Value, message: &MessageDescriptor, values: &[(&Field
     body
 }
 
+/// Makes a command reset the settings that it omits.
+fn resetting(mut body: Value) -> Value {
+    body["clear"]["all"] = json!(true);
+    body
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_command_changes_only_the_settings_that_it_gives() {
     let (cluster, web) = HttpClient::start(1).await;
@@ -163,7 +164,7 @@ async fn a_command_changes_only_the_settings_that_it_gives() {
     node.accept(command(Body::SetRole(pb::SetRole { principal: "ann".to_owned(), right, granted: true }))).await;
     let restricted = pb::CreateAccount { account_id: 77, restricted: true, ..Default::default() };
     node.accept(command(Body::CreateAccount(restricted))).await;
-    let (client, mut wrong) = (client_at(node, 5), Vec::new());
+    let (client, mut wrong) = (client_of(&[&node.endpoint]), Vec::new());
     for (kind, message) in commands().into_iter().filter(|(_, it)| it.get_field_by_name("clear").is_some()) {
         let (event, subject) = subject_of(&kind);
         let settings: Vec<_> =
@@ -176,29 +177,29 @@ async fn a_command_changes_only_the_settings_that_it_gives() {
             let mut cleared = subject.clone();
             cleared["clear"][setting.json_name()] = json!(true);
             let mut cases = vec![
-                (5, body(&[(setting, 9)]), body(&changed)),
-                (5, cleared, body(&others)),
-                (4, body(&[(setting, 9)]), body(&[(setting, 9)])),
+                (body(&[(setting, 9)]), body(&changed)),
+                (cleared, body(&others)),
+                (resetting(body(&[(setting, 9)])), body(&[(setting, 9)])),
             ];
             if schema::zero_means(setting).is_some() {
-                assert_zero_refused(execute(&web, 5, &kind, &body(&[(setting, 0)])).await);
+                assert_zero_refused(execute(&web, &kind, &body(&[(setting, 0)])).await);
             } else if !setting.supports_presence() {
-                cases.push((5, body(&[(setting, 0)]), body(&others)));
+                cases.push((body(&[(setting, 0)]), body(&others)));
             } else if setting.kind().as_message().is_none() {
-                cases.push((5, body(&[(setting, 0)]), body(&[others.as_slice(), &[(setting, 0)]].concat())));
+                cases.push((body(&[(setting, 0)]), body(&[others.as_slice(), &[(setting, 0)]].concat())));
             }
-            for (level, request, mut expected) in cases {
+            for (request, mut expected) in cases {
                 // No event reveals an auction's seed.
                 expected.as_object_mut().unwrap().remove("seed");
-                let (status, response) = execute(&web, 4, &kind, &body(&all)).await;
+                let (status, response) = execute(&web, &kind, &resetting(body(&all))).await;
                 assert_eq!(status, StatusCode::OK, "{kind}: {response}");
-                let (_, response) = execute(&web, level, &kind, &request).await;
+                let (_, response) = execute(&web, &kind, &request).await;
                 let sequence = response["result"]["position"]["sequence"].as_str();
                 let sequence = sequence.unwrap_or_else(|| panic!("{request}: {response}")).parse().unwrap();
                 let events = client.record_events(sequence).await.unwrap();
                 let recorded = serde_json::to_value(schema::reflect(&events[0])).unwrap();
                 if recorded[event] != expected {
-                    wrong.push(format!("{request} at level {level}: {recorded}, instead of {expected}"));
+                    wrong.push(format!("{request}: {recorded}, instead of {expected}"));
                 }
             }
         }
@@ -213,9 +214,9 @@ async fn an_omitted_setting_keeps_the_value_that_applies_now() {
     let (cluster, web) = HttpClient::start(1).await;
     set_up(cluster.only()).await;
     stock(cluster.only()).await;
-    let client = client_at(cluster.only(), 5);
+    let client = client_of(&[&cluster.only().endpoint]);
     let default_rates = json!({ "tier": "gold", "rates": { "makerFee": 10, "takerFee": 20 } });
-    assert_eq!(execute(&web, 5, "setFeeTier", &default_rates).await.0, StatusCode::OK);
+    assert_eq!(execute(&web, "setFeeTier", &default_rates).await.0, StatusCode::OK);
     let tier = json!({ "tier": "gold", "marketId": MARKET, "rates": { "makerFee": 5 } });
     let centre = json!({ "plantId": PLANT, "workCentre": "SAW", "capacity": { "days": [{ "onDay": 9 }] } });
     let policy = json!({ "plantId": PLANT, "itemId": WHEEL, "policy": { "maximum": "90" } });
@@ -242,7 +243,7 @@ async fn an_omitted_setting_keeps_the_value_that_applies_now() {
         ("setWorkCentre", centre, "/workCentreSet/capacity/secondsPerDay", json!(28_800)),
         ("setStockPolicy", policy, "/stockPolicySet/policy/reorderPoint", json!("12")),
     ] {
-        let (_, response) = execute(&web, 5, kind, &request).await;
+        let (_, response) = execute(&web, kind, &request).await;
         let sequence = response["result"]["position"]["sequence"].as_str().unwrap().parse().unwrap();
         let recorded =
             serde_json::to_value(schema::reflect(&client.record_events(sequence).await.unwrap()[0])).unwrap();
@@ -257,18 +258,18 @@ async fn json_refuses_a_zero_that_would_mean_something_else() {
     set_up(cluster.only()).await;
     for (kind, message) in commands() {
         for field in message.fields().filter(|field| has_rule(field) && schema::zero_means(field).is_some()) {
-            assert_zero_refused(execute(&web, 5, &kind, &with_settings(&json!({}), &message, &[(&field, 0)])).await);
+            assert_zero_refused(execute(&web, &kind, &with_settings(&json!({}), &message, &[(&field, 0)])).await);
         }
     }
     let hold = pb::Transfer { pending: true, ..transfer(ANN, BOB, USD, 20) };
     cluster.only().accept(pb::Command { id: "order".into(), ..command(Body::Transfer(hold)) }).await;
-    let (status, response) = execute(&web, 5, "postPending", &json!({ "transferKey": "order" })).await;
+    let (status, response) = execute(&web, "postPending", &json!({ "transferKey": "order" })).await;
     assert_eq!(status, StatusCode::OK, "{response}");
     let mut refund = json!({ "key": "refund", "transferKey": "order" });
-    let (status, response) = post(&web, 5, "OperationService/RefundTransfer", refund.clone()).await;
+    let (status, response) = post(&web, "OperationService/RefundTransfer", refund.clone()).await;
     assert_eq!(status, StatusCode::OK, "{response}");
-    refund["amount"] = json!("0");
-    assert_zero_refused(post(&web, 5, "OperationService/RefundTransfer", refund).await);
+    (refund["key"], refund["amount"]) = (json!("another refund"), json!("0"));
+    assert_zero_refused(post(&web, "OperationService/RefundTransfer", refund).await);
     cluster.stop().await;
 }
 
@@ -282,17 +283,16 @@ fn assert_refused<T: std::fmt::Debug>(result: Result<T, ClientError>, remedy: &s
 async fn protobuf_requires_an_explicit_field_for_everything() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
-    let (new, old) = (client_at(node, 5), client_at(node, 4));
+    let client = client_of(&[&node.endpoint]);
     let hold = command(Body::Transfer(pb::Transfer { pending: true, ..transfer(ANN, BOB, USD, 20) }));
     node.accept(hold.clone()).await;
     let post = |amount, full_amount| pb::Command {
         id: "post".into(),
         ..command(Body::PostPending(pb::PostPending { transfer_id: hold.id.clone(), amount, full_amount }))
     };
-    assert_refused(new.execute(post(0, false)).await, "full_amount");
-    assert_refused(new.execute(post(5, true)).await, "full_amount");
-    assert_eq!(new.execute(post(0, true)).await.unwrap().rejection, 0);
-    assert!(old.execute(post(0, false)).await.unwrap().duplicate, "both forms have one fingerprint");
+    assert_refused(client.execute(post(0, false)).await, "full_amount");
+    assert_refused(client.execute(post(5, true)).await, "full_amount");
+    assert_eq!(client.execute(post(0, true)).await.unwrap().rejection, 0);
 
     let refund = |full_amount| pb::RefundTransferRequest {
         id: "refund".into(),
@@ -300,14 +300,28 @@ async fn protobuf_requires_an_explicit_field_for_everything() {
         amount: 0,
         full_amount,
     };
-    assert_refused(new.refund_transfer(refund(false)).await, "full_amount");
-    assert_eq!(new.refund_transfer(refund(true)).await.unwrap().result.unwrap().rejection, 0);
+    assert_refused(client.refund_transfer(refund(false)).await, "full_amount");
+    assert_eq!(client.refund_transfer(refund(true)).await.unwrap().result.unwrap().rejection, 0);
 
     let nothing = pb::SetPriceBands { market_id: MARKET, bands: None, clear: None };
-    assert_refused(new.execute(command(Body::SetPriceBands(nothing))).await, "clear");
+    assert_refused(client.execute(command(Body::SetPriceBands(nothing))).await, "clear");
+    cluster.stop().await;
+}
 
-    let cap = pb::SetAccountAsset { account_id: ANN, asset_id: USD, balance_max: Some(i64::MAX), ..Default::default() };
-    let undeclared = pb::ExecuteRequest { command: Some(command(Body::SetAccountAsset(cap))) };
-    assert!(node.commands().execute(undeclared).await.unwrap().metadata().contains_key(WARNING_METADATA));
+#[tokio::test(flavor = "multi_thread")]
+async fn a_currency_requires_a_scale_unless_it_has_no_minor_unit() {
+    use pb::AssetKind::{Currency, Security};
+    let cluster = TestCluster::start(1).await;
+    let client = client_of(&[&cluster.only().endpoint]);
+    let create = |code: &str, scale, kind: pb::AssetKind| {
+        let asset = pb::CreateAsset { asset_id: 0, code: code.to_owned(), scale, kind: kind.into() };
+        client.execute(command(Body::CreateAsset(asset)))
+    };
+    for code in ["CHF", "BTC"] {
+        assert_refused(create(code, 0, Currency).await, "create_asset.scale");
+    }
+    for (code, scale, kind) in [("CHF", 2, Currency), ("JPY", 0, Currency), ("POINTS", 0, Security)] {
+        assert_eq!(create(code, scale, kind).await.unwrap().rejection, 0, "{code}");
+    }
     cluster.stop().await;
 }

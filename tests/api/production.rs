@@ -61,6 +61,7 @@ pub async fn stock(node: &TestNode) {
             currency_asset_id: USD,
             reorder_point: if asset_id == WHEEL { 12 } else { 0 },
             lot_tracked: asset_id != WHEEL,
+            clear: Some(pb::ClearedSettings { all: true, ..Default::default() }),
             ..Default::default()
         };
         node.accept(command(Body::DefineItem(item))).await;
@@ -143,7 +144,8 @@ pub fn complete(work_order_id: u64, good: u64, lot: &str) -> Body {
 }
 
 fn set(work_order_id: u64, change: pb::WorkOrderChange) -> Body {
-    Body::SetWorkOrder(pb::SetWorkOrder { work_order_id, change: change.into(), unused_materials: 0 })
+    let unused_materials = if change == pb::WorkOrderChange::Close { pb::UnusedMaterials::Scrap.into() } else { 0 };
+    Body::SetWorkOrder(pb::SetWorkOrder { work_order_id, change: change.into(), unused_materials })
 }
 
 async fn detail(client: &mut Client, work_order_id: u64) -> pb::WorkOrderDetail {

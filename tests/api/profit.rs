@@ -185,8 +185,6 @@ async fn an_upgraded_ledger_continues_from_its_prices_at_the_upgrade() {
     trade(cluster.only(), ANN, MARKET, Buy, 1, 500).await;
     set_price(cluster.only(), MARKET, 1_000).await;
     let before = now(cluster.only()).await;
-    let error = profit_in(cluster.only(), request(ANN, USD)).await.expect_err("the level is too low");
-    assert_eq!(error.code(), Code::FailedPrecondition);
 
     cluster.upgrade().await;
     set_price(cluster.only(), MARKET, 1_001).await;

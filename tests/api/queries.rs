@@ -302,7 +302,7 @@ async fn balances_are_returned_with_or_without_pagination() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     for asset_id in 100..110 {
-        let asset = pb::CreateAsset { asset_id, code: format!("A{asset_id}"), scale: 0, kind: 1 };
+        let asset = pb::CreateAsset { asset_id, code: format!("A{asset_id}"), scale: 2, kind: 1 };
         node.accept(command(Body::CreateAsset(asset))).await;
         node.accept(command(Body::Transfer(transfer(ISSUER, ANN, asset_id, 5)))).await;
     }
@@ -354,8 +354,11 @@ async fn transfers_report_their_state() {
         let later = command(Body::Transfer(pb::Transfer { pending: true, ..transfer(ANN, BOB, USD, 5) }));
         node.accept(later.clone()).await;
         assert_eq!(state(later.id.clone()).await.expect("the query succeeds").posted_amount, 0);
-        let post =
-            command(Body::PostPending(pb::PostPending { transfer_id: later.id.clone(), amount, full_amount: false }));
+        let post = command(Body::PostPending(pb::PostPending {
+            transfer_id: later.id.clone(),
+            amount,
+            full_amount: amount == 0,
+        }));
         let end = node.accept(post).await;
         let known = state(later.id).await.expect("the query succeeds");
         assert_eq!((known.state(), known.posted_amount), (pb::TransferState::Posted, posted));

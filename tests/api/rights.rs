@@ -4,6 +4,7 @@
 mod anonymous;
 mod denials;
 mod figures;
+mod foreign_tokens;
 mod lagging;
 mod limits;
 mod operations;

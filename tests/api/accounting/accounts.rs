@@ -78,7 +78,7 @@ async fn an_account_is_listed_with_at_most_100_balances() {
     let account = node.accept(opening("collector", &[])).await.account_id;
     let fund = |asset_id| {
         let (code, kind) = (format!("A{asset_id}"), pb::AssetKind::Currency.into());
-        let asset = Body::CreateAsset(pb::CreateAsset { asset_id, code, scale: 0, kind });
+        let asset = Body::CreateAsset(pb::CreateAsset { asset_id, code, scale: 2, kind });
         [asset, Body::Transfer(transfer(ISSUER, account, asset_id, 1))].map(command)
     };
     for (assets, is_truncated) in [(100..200, false), (200..201, true)] {

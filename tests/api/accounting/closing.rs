@@ -1,7 +1,6 @@
 //! Closing entries: their marks, and the operation that posts them.
 
-use counterfoil::client::{ApiLevel, Client, ClientError};
-use counterfoil::proto::api_level::WARNING_METADATA;
+use counterfoil::client::{Client, ClientError};
 use counterfoil::proto::v1 as pb;
 use pb::AccountType::{Asset, Equity, Expense, Revenue};
 use pb::Rejection;
@@ -32,7 +31,7 @@ fn net_credit(report: &pb::GetTrialBalanceResponse) -> i64 {
     report.totals.iter().map(|total| total.credit as i64 - total.debit as i64).sum()
 }
 
-/// A firm's accounts, and a client at API level 5.
+/// A firm's accounts, and a client.
 struct Firm {
     client: Client,
     bank: u64,
@@ -42,7 +41,7 @@ struct Firm {
 
 impl Firm {
     async fn open(node: &TestNode) -> Self {
-        let client = client_of(&[node.endpoint.as_str()]).with_api_level(ApiLevel::new(5).expect("a level"));
+        let client = client_of(&[node.endpoint.as_str()]);
         let bank = node.accept(opening("firm:bank", Asset)).await.account_id;
         let fees = node.accept(opening("firm:fees", Revenue)).await.account_id;
         let equity = node.accept(opening("firm:retained", Equity)).await.account_id;
@@ -78,33 +77,59 @@ impl Firm {
 
 const DONE: Option<(Rejection, bool)> = Some((Rejection::Unspecified, false));
 
-/// Returns the net income of a caller that declares no level, the inferred entries, and whether there is a warning.
-async fn undeclared_report(node: &TestNode) -> (i64, Vec<u64>, bool) {
-    let response = super::client(&node.channel).get_trial_balance(income_statement()).await.expect("a report");
-    let (metadata, report, _) = response.into_parts();
-    let warning = metadata.get(WARNING_METADATA).map(|text| text.to_str().expect("text"));
-    assert!(warning.is_none_or(|text| text.contains("MarkClosingEntry")), "{warning:?}");
-    (net_credit(&report), report.inferred_closing_entries, warning.is_some())
+/// Returns the net income, and the number of unmarked entries that it omits. The stub declares no API level.
+async fn net_income(node: &TestNode, infer_closing_entries: bool) -> (i64, usize) {
+    let request = pb::GetTrialBalanceRequest { infer_closing_entries, ..income_statement() };
+    let report = super::client(&node.channel).get_trial_balance(request).await.expect("a report").into_inner();
+    (net_credit(&report), report.inferred_closing_entries.len())
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn only_a_marked_entry_closes_at_level_5() {
+async fn an_income_statement_is_refused_while_an_account_in_it_has_no_type() {
+    let cluster = TestCluster::exchange().await;
+    let node = cluster.only();
+    let firm = Firm::open(node).await;
+    let account_id = node.accept(opening("firm:workshops", pb::AccountType::Unspecified)).await.account_id;
+    firm.post("2024-02-01", "firm:rent", "firm:bank", 450).await;
+    assert_eq!(firm.close("before").await, DONE);
+    firm.post("2024-03-01", "firm:bank", "firm:workshops", 2_400).await;
+
+    let of_prefix = |prefix: &str| pb::GetTrialBalanceRequest { name_prefix: prefix.to_owned(), ..income_statement() };
+    let closing = firm.client.call(&firm.closing("after")).await.map(drop);
+    for result in [
+        firm.client.call(&of_prefix("")).await.map(drop),
+        firm.client.call(&of_prefix("firm")).await.map(drop),
+        closing,
+    ] {
+        let Err(ClientError::Refused(refusal)) = result else { panic!("{result:?}") };
+        assert!(refusal.reason == "INCALCULABLE" && refusal.message.contains("firm:workshops"), "{refusal}");
+    }
+    assert_eq!(firm.close("before").await, Some((Rejection::Unspecified, true)));
+    let february = pb::GetTrialBalanceRequest { through_date: "2024-02-29".to_owned(), ..income_statement() };
+    assert_eq!((firm.report(february).await, firm.report(of_prefix("firm:rent")).await), (-450, -450));
+
+    let describe = pb::DescribeAccount { account_id, r#type: Revenue.into(), ..Default::default() };
+    node.accept(command(Body::DescribeAccount(describe))).await;
+    assert_eq!(firm.report(income_statement()).await, 1_950);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_a_marked_entry_closes_unless_the_caller_requests_a_guess() {
     let cluster = TestCluster::exchange().await;
     let node = cluster.only();
     let firm = Firm::open(node).await;
     firm.post("2024-03-01", "firm:bank", "firm:fees", 5_000).await;
-    assert_eq!(undeclared_report(node).await, (5_000, vec![], false));
+    assert_eq!(net_income(node, true).await, (5_000, 0));
     node.accept(keyed("moved", dated("2024-03-02", vec![leg("firm:fees", "firm:retained", USD, 5_000)]))).await;
     firm.post("2024-04-01", "firm:bank", "firm:fees", 50).await;
-    assert_eq!(firm.report(income_statement()).await, 50);
-    let (income, inferred, has_warning) = undeclared_report(node).await;
-    assert_eq!((income, inferred.len(), has_warning), (5_050, 1, true));
+    assert_eq!((net_income(node, false).await, net_income(node, true).await), ((50, 0), (5_050, 1)));
 
     node.accept(command(Body::ClosePeriod(pb::ClosePeriod { through_date: YEAR_END.to_owned(), reopen: false }))).await;
     let at_sequence = node.accept(mark("moved", true)).await.position.expect("a position").sequence;
-    assert_eq!(undeclared_report(node).await, (50, vec![], false));
+    assert_eq!(net_income(node, true).await, (50, 0));
     node.accept(mark("moved", false)).await;
-    assert_eq!(undeclared_report(node).await, (5_050, vec![], false));
+    assert_eq!(net_income(node, true).await, (5_050, 0));
     assert_eq!(firm.report(income_statement()).await, 5_050);
     assert_eq!(firm.report(pb::GetTrialBalanceRequest { at_sequence, ..income_statement() }).await, 50);
 

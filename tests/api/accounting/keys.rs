@@ -1,4 +1,4 @@
-//! Text keys in commands and queries, across a restart, and before feature level 3.
+//! Text keys in commands and queries, and across a restart and an upgrade.
 
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
@@ -7,12 +7,10 @@ use counterfoil::node::Node;
 use counterfoil::proto::v1 as pb;
 use pb::command::Body;
 use pb::order_reference::Reference;
-use tonic::Code;
-use tonic_types::StatusExt as _;
 
 use super::{account_names, accounts_with, books, by_reference, capture, hold, open, opening, payment, search};
-use crate::api::node::{ANN, BOB, TIMEOUT, TestCluster, TestNode, USD, command, order, sell, set_up, transfer};
-use crate::api::sessions::TestSession;
+use crate::api::node::{ANN, BOB, TIMEOUT, TestCluster, USD, command, order, sell, set_up, transfer};
+use crate::api::old_retries::execute_unchanged;
 use crate::support::books::{keyed, leg};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -74,10 +72,11 @@ async fn a_key_of_16_bytes_is_recorded_from_level_5_and_retried_across_the_upgra
     let mut cluster = TestCluster::start_with(1, |config| config.raft.level_known = 4).await;
     set_up(cluster.only()).await;
     let gift = |key: &'static str, amount| keyed(key, Body::Transfer(transfer(ANN, BOB, USD, amount)));
-    let old = cluster.only().accept(gift("order-2024-10000", 1)).await;
+    execute_unchanged(cluster.only(), 0, &[gift("order-2024-10000", 1)]).await;
     cluster.upgrade().await;
     let node = cluster.only();
     node.wait_until_serving().await;
+    let old = node.accept(gift("order-2024-10000", 1)).await;
     let new = node.accept(gift("order-2024-10001", 1)).await;
     let binary = node.accept(command(Body::Transfer(transfer(ANN, BOB, USD, 1)))).await;
     for key in ["order-2024-10000", "order-2024-10001"] {
@@ -160,52 +159,5 @@ async fn retries_and_searches_survive_a_restart() {
     assert_eq!(node.send(capture("parcel", "auth", &[4], "order-8")).await.rejection(), pb::Rejection::IdReused);
     assert_eq!(search(&node.channel, by_reference("order-7", "")).await, ["auth"]);
     assert_eq!(account_names(&node.channel, accounts_with("", "gold")).await, ["shop"]);
-    cluster.stop().await;
-}
-
-/// The leader would reject each order as invalid, so an error about the feature level proves that the follower did not
-/// forward the order.
-async fn follower_does_not_forward_newer_order_fields(follower: &TestNode) {
-    let plain = || order(ANN, pb::Side::Sell, 0, 90);
-    let mut session = TestSession::open(follower).await;
-    for order in [
-        pb::NewOrder { trail_rate: 1, ..plain() },
-        pb::NewOrder { activation_price: 1, ..plain() },
-        pb::NewOrder { session_id: 1, ..plain() },
-    ] {
-        let commands = vec![sell(ANN, 1, 90), command(Body::NewOrder(order))];
-        let executed = follower.commands().execute(pb::ExecuteRequest { command: commands.last().cloned() }).await;
-        let submitted = follower.commands().submit(pb::SubmitRequest { commands: commands.clone() }).await;
-        let codes = [executed.err(), submitted.err()].map(|failure| failure.map(|failure| failure.code()));
-        assert_eq!(codes, [Some(Code::FailedPrecondition); 2]);
-        for commands in [Vec::new(), commands, vec![sell(ANN, 1, 90)]] {
-            session.send(1, commands).await;
-        }
-        assert_eq!(session.next().await.error.expect("no commands").field, "commands");
-        assert_eq!(session.next().await.error.expect("the level is too low").reason, "LEVEL_TOO_LOW");
-        assert_eq!(session.next().await.results.len(), 1);
-    }
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn every_node_refuses_names_and_keys_at_feature_level_2() {
-    let cluster = TestCluster::start_with(3, |config| config.raft.level_known = 2).await;
-    set_up(&cluster.nodes[cluster.leader().await]).await;
-    let by_number = pb::Leg { debit_account_id: ANN, credit_account_id: BOB, ..leg("", "", USD, 1) };
-    let commands = [
-        opening("ann", &[]),
-        keyed("gift", Body::Transfer(transfer(ANN, BOB, USD, 1))),
-        command(Body::Transaction(payment(vec![by_number], ""))),
-    ];
-    for node in &cluster.nodes {
-        for command in commands.clone() {
-            let failure = node.commands().execute(pb::ExecuteRequest { command: Some(command) }).await;
-            let failure = failure.expect_err("the level is too low");
-            let reason = failure.get_error_details().error_info().map(|info| info.reason.clone());
-            assert_eq!((failure.code(), reason.as_deref()), (Code::FailedPrecondition, Some("LEVEL_TOO_LOW")));
-        }
-        assert_eq!(account_names(&node.channel, accounts_with("", "")).await, [""; 0]);
-    }
-    follower_does_not_forward_newer_order_fields(&cluster.nodes[(cluster.leader().await + 1) % 3]).await;
     cluster.stop().await;
 }

@@ -85,7 +85,10 @@ async fn recovered_parts_keep_their_lot_expiry_and_quarantine() {
     assert_eq!(lots(node, YARD, GLUE).await, ["G-1=1 until 50000", "USED=1 until 50000", "new=1 until 50000 blocked"]);
 
     // The bill of materials has wheels, but none were issued to this order.
-    Order::release(node, 1, false).await.complete(1, 0, "C-2").await;
+    let (work_order_id, missing_issues) = (Order::release(node, 1, false).await.id, pb::MissingIssues::Skip.into());
+    let without_parts =
+        pb::CompleteWorkOrder { work_order_id, good: 1, lot: "C-2".to_owned(), missing_issues, ..Default::default() };
+    act(node, Body::CompleteWorkOrder(without_parts)).await;
     expect(node, vec![(disassemble("C-2", material(WHEEL, 1, "")), Rejection::NotBuiltIn)]).await;
 
     // Two orders make one lot, so the recovered glue may be one of the second order's 2 units of lot A.

@@ -140,8 +140,8 @@ async fn a_principals_own_limit_applies_to_its_open_session_and_can_be_lifted() 
     grant(node, "ann", pb::Role::Trader, Over::AccountId(ANN)).await;
     let limit = async |commands_per_second| {
         let limits = Some(pb::RateLimits { commands_per_second, reads_per_second: None });
-        node.accept(command(Body::SetRateLimits(pb::SetRateLimits { principal: "ann".into(), limits, clear: None })))
-            .await;
+        let clear = Some(pb::ClearedSettings { all: true, ..Default::default() });
+        node.accept(command(Body::SetRateLimits(pb::SetRateLimits { principal: "ann".into(), limits, clear }))).await;
     };
     let pay = || command(Body::Transfer(transfer(ANN, BOB, USD, 1)));
     let mut ann = CommandServiceClient::new(channel(&pki, "ann", node));

@@ -51,7 +51,11 @@ async fn operations_require_the_permissions_of_their_queries_and_commands() {
     requires!("planner", save_item, pb::SaveItemRequest { asset_id: CART, lead_days: Some(3), ..Default::default() });
     requires!("planner", edit_item_details, pb::EditItemDetailsRequest { asset_id: CART, name, ..Default::default() });
     requires!("planner", amend_purchase, pb::AmendPurchaseRequest { purchase_id, ..Default::default() });
-    requires!("trader", refund_transfer, pb::RefundTransferRequest { transfer_id, ..Default::default() });
+    requires!(
+        "trader",
+        refund_transfer,
+        pb::RefundTransferRequest { transfer_id, full_amount: true, ..Default::default() }
+    );
     let reprice = pb::RepriceOrderRequest { account_id: ANN, order, limit_price: 99, ..Default::default() };
     requires!("trader", reprice_order, reprice);
 

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use counterfoil::core::rules::LEVEL_NEWEST;
 use counterfoil::proto::v1 as pb;
 use futures::future::join_all;
 use pb::Role::{Operator, Reader, Trader};
@@ -142,7 +143,7 @@ async fn parties_change_and_see_only_their_legs() {
     }
     let [ann, shop, fees, eve] = ["ann", "shop", "fees", "eve"].map(|name| channel(&pki, name, node));
     let legs = || vec![leg("ann:cash", "shop:cash", USD, 100), leg("shop:cash", "fees:cash", USD, 10)];
-    assert!(!is_allowed(&ann, hold("both", legs(), "order-7")).await, "Ann may not spend the shop's money");
+    assert!(!is_allowed(&ann, hold("ann/both", legs(), "order-7")).await, "Ann may not spend the shop's money");
     let absent = get_transaction(&eve, "auth").await.expect_err("it does not exist yet");
     node.accept(hold("auth", legs(), "order-7")).await;
     let hidden = get_transaction(&eve, "auth").await.expect_err("Eve is not a party");
@@ -150,8 +151,8 @@ async fn parties_change_and_see_only_their_legs() {
 
     let more = pb::IncreaseTransaction { transaction_id: "auth".into(), amounts: vec![1, 0], ..Default::default() };
     assert!(!is_allowed(&shop, command(Body::IncreaseTransaction(more))).await, "a payee may not increase a hold");
-    assert!(!is_allowed(&ann, capture("by ann", "auth", &[50, 5], "")).await, "Ann is not a party to the fee");
-    assert!(is_allowed(&shop, capture("parcel", "auth", &[50, 5], "")).await);
+    assert!(!is_allowed(&ann, capture("ann/parcel", "auth", &[50, 5], "")).await, "Ann is not a party to the fee");
+    assert!(is_allowed(&shop, capture("shop/parcel", "auth", &[50, 5], "")).await);
     let refund = |amounts| {
         let original_id = "auth".into();
         command(Body::ReverseTransaction(Box::new(pb::ReverseTransaction {
@@ -174,12 +175,12 @@ async fn parties_change_and_see_only_their_legs() {
     assert_eq!(search(&eve, by_reference("order-7", "")).await, [""; 0]);
 
     let result = async |channel: &Channel| {
-        let (scope, id) = (pb::CommandScope::Transfer.into(), "parcel".into());
+        let (scope, id) = (pb::CommandScope::Transfer.into(), "shop/parcel".into());
         let request = pb::GetCommandResultRequest { scope, id, ..Default::default() };
         QueryServiceClient::new(channel.clone()).get_command_result(request).await.map(tonic::Response::into_inner)
     };
     assert_eq!(result(&shop).await.expect("the sender's result").result.expect("a result").balances.len(), 1);
-    assert_eq!(result(&ann).await.expect_err("Ann did not send it").message(), "no such command: parcel");
+    assert_eq!(result(&ann).await.expect_err("Ann did not send it").message(), "no such command: shop/parcel");
     cluster.stop().await;
 }
 
@@ -301,7 +302,7 @@ async fn a_lagging_follower_serves_a_new_account_to_the_reader_of_its_prefix() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_operator_from_level_3_grants_credit_until_its_role_is_granted_again() {
+async fn an_operator_from_level_3_grants_credit_only_while_the_cluster_is_held_at_level_5() {
     let pki = TestPki::new();
     let mut cluster = pki.with_access_control_and(1, |config| config.raft.level_known = 3).await;
     grant_all_roles(cluster.only()).await;
@@ -311,7 +312,9 @@ async fn an_operator_from_level_3_grants_credit_until_its_role_is_granted_again(
     grant(cluster.only(), "ann", Operator, Over::SameAsPrincipalId(desk.principal_id)).await;
     assert_eq!(desk.grandfathered_rights, []);
 
-    cluster.upgrade().await;
+    cluster.stop_node(0).await;
+    cluster.start_node(0, |config| (config.raft.level_known, config.cluster.hold_level) = (LEVEL_NEWEST, 5)).await;
+    cluster.wait_for_level(5).await;
     let node = cluster.only();
     grant(node, "bob", Operator, Over::SameAsPrincipalId(desk.principal_id)).await;
     let account_id = open(node, "t:1", &[]).await;
@@ -329,12 +332,11 @@ async fn an_operator_from_level_3_grants_credit_until_its_role_is_granted_again(
         access.list_principals(pb::ListPrincipalsRequest::default()).await.unwrap().into_inner().principals;
     assert_eq!(principals.iter().find(|it| it.name == "desk").unwrap().grandfathered_rights, desk.rights);
 
-    let (principal, name_prefix) = ("desk".to_owned(), "t".to_owned());
-    let revocation = pb::SetPrefixRole { principal, role: Operator.into(), name_prefix, granted: false };
-    node.accept(command(Body::SetPrefixRole(revocation))).await;
-    grant_prefix(node, "desk", Operator, "t").await;
-    let channel = channel(&pki, "desk", node);
-    assert_eq!(whoami(&channel).await.grandfathered_rights, []);
-    assert!(!is_allowed(&channel, credit(4)).await);
+    cluster.upgrade().await;
+    for name in ["desk", "ann"] {
+        let channel = channel(&pki, name, cluster.only());
+        assert_eq!(whoami(&channel).await.grandfathered_rights, []);
+        assert!(!is_allowed(&channel, credit(4)).await, "{name}");
+    }
     cluster.stop().await;
 }

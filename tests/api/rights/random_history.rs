@@ -78,7 +78,7 @@ pub async fn generate(node: &TestNode, pki: &TestPki, seed: u64) -> History {
     }
     generator.let_a_hold_expire().await;
     let kind = pb::AssetKind::Currency.into();
-    let end = pb::CreateAsset { asset_id: 99, code: "END".to_owned(), scale: 0, kind };
+    let end = pb::CreateAsset { asset_id: 99, code: "END".to_owned(), scale: 2, kind };
     let last = node.accept(command(Body::CreateAsset(end))).await.position.expect("a position").sequence;
     History { last, ..generator.history }
 }
@@ -162,7 +162,8 @@ impl Generator<'_> {
             let mut client = CommandServiceClient::new(senders.pop().expect("the administrator is never denied"));
             let mut command = command(body.clone());
             if self.rng.chance(50) {
-                command.id = format!("key-{:020}", self.rng.next()).into();
+                // Every principal may use a UUID as its key.
+                command.id = format!("{:012x}4000a{:015x}", 0, self.rng.next() >> 4).into();
             }
             let request = pb::ExecuteRequest { command: Some(command) };
             let result = client.execute(request).await.expect("a response").into_inner().result.expect("a result");

@@ -1,5 +1,6 @@
 //! A sample request for each RPC and a sample command of each kind. All refer to the same account, market and plant.
 
+use counterfoil::proto::convert::settings::clear_field;
 use counterfoil::proto::v1 as pb;
 use pb::command::Body;
 use pb::right::Over;
@@ -245,7 +246,7 @@ pub fn every_command(objects: &Objects) -> Vec<Body> {
     let adjust =
         pb::AdjustStock { location_id, asset_id, difference: 1, reason: "found".to_owned(), ..Default::default() };
     let others = vec![
-        Body::CreateAsset(pb::CreateAsset { asset_id: USD, code: "USD".to_owned(), scale: 0, kind }),
+        Body::CreateAsset(pb::CreateAsset { asset_id: USD, code: "USD".to_owned(), scale: 2, kind }),
         Body::CreateAccount(pb::CreateAccount { account_id: ANN, ..Default::default() }),
         Body::SetAccountState(pb::SetAccountState {
             account_id: ANN,
@@ -503,5 +504,10 @@ pub fn every_command(objects: &Objects) -> Vec<Body> {
         Body::ClosePurchase(pb::ClosePurchase { purchase_id }),
         Body::ClosePlan(pb::ClosePlan { plan_id }),
     ];
-    [accounting_commands(objects), venue_commands(objects), others].concat()
+    let mut all = [accounting_commands(objects), venue_commands(objects), others].concat();
+    // Most samples have no setting, which is valid only as a reset.
+    for (clear, _) in all.iter_mut().filter_map(clear_field) {
+        *clear = Some(pb::ClearedSettings { all: true, ..Default::default() });
+    }
+    all
 }

@@ -111,7 +111,8 @@ async fn corrections_tiers_and_auction_rules_reveal_nothing_private() {
     .await;
     act(node, Body::AssignFeeTier(pb::AssignFeeTier { account_id: BOB, tier: tier() })).await;
     let rules = Some(pb::AuctionRules { random_end_seconds: 30, ..Default::default() });
-    act(node, Body::SetAuctionRules(pb::SetAuctionRules { market_id: MARKET, rules, seed: 77, clear: None })).await;
+    let clear = Some(pb::ClearedSettings { all: true, ..Default::default() });
+    act(node, Body::SetAuctionRules(pb::SetAuctionRules { market_id: MARKET, rules, seed: 77, clear })).await;
     node.accept(sell(BOB, 10, 1_000)).await;
     node.accept(buy(ANN, 10, 1_000)).await;
     let trades = node.queries().list_trades(pb::ListTradesRequest { market_id: MARKET, ..Default::default() }).await;

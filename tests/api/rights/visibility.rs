@@ -132,7 +132,7 @@ async fn result_of_a_post_or_void_names_the_pending_transfer() {
     let cluster = crate::api::node::TestCluster::exchange().await;
     let node = cluster.only();
     let ends: [fn(bytes::Bytes) -> Body; 2] = [
-        |transfer_id| Body::PostPending(pb::PostPending { transfer_id, amount: 0, full_amount: false }),
+        |transfer_id| Body::PostPending(pb::PostPending { transfer_id, amount: 0, full_amount: true }),
         |transfer_id| Body::VoidPending(pb::VoidPending { transfer_id }),
     ];
     for end in ends {
