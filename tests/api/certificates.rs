@@ -20,7 +20,7 @@ use tokio_rustls::TlsConnector;
 use tonic::Code;
 use tonic::transport::Endpoint;
 
-use super::node::{ANN, BOB, TIMEOUT, TestCluster, buy, sell, set_up};
+use super::node::{ANN, BOB, TIMEOUT, TestCluster, buy, command, sell, set_up};
 
 const HOST: &str = "127.0.0.1";
 
@@ -107,8 +107,9 @@ impl TestPki {
         self.nodes.issue(HOST, &self.dir.path().join("member"), &self.nodes)
     }
 
+    /// Starts a cluster that admits only certificates.
     async fn cluster(&self, count: u64) -> TestCluster {
-        self.cluster_with(count, |_| {}).await
+        self.with_access_control_and(count, |config| config.tls.admit_tokens = false).await
     }
 
     /// Starts a cluster with access control enabled. Its default connections belong to the administrator.
@@ -178,6 +179,7 @@ async fn tls_cluster_serves_only_clients_with_a_trusted_certificate() {
     let leader = cluster.leader().await;
     // Send through a follower, which presents its own certificate to the leader.
     let follower = &cluster.nodes[(leader + 1) % 3];
+    follower.accept(command(pb::command::Body::SetAccess(pb::SetAccess { enabled: false }))).await;
     set_up(follower).await;
     follower.accept(sell(ANN, 5, 100)).await;
     assert_eq!(follower.accept(buy(BOB, 5, 100)).await.order.map(|order| order.filled), Some(5));

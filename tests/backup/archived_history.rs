@@ -43,7 +43,8 @@ impl Cluster {
 
 async fn archive_and_recover(options: Vec<String>, set_down: impl Fn(bool)) {
     let backups = tempfile::tempdir().unwrap();
-    let archive = format!("[archive]\ntarget = \"s3://{BUCKET}/history\"\noptions = {options:?}\n{EAGER}");
+    let archive =
+        format!("[archive]\ntarget = \"s3://{BUCKET}/history\"\nunencrypted = true\noptions = {options:?}\n{EAGER}");
     let (mut cluster, channels) = cluster_of(3, &(settings(backups.path()) + "mib_per_second = 0\n" + &archive)).await;
     let mut results = Vec::new();
     for number in OLD {

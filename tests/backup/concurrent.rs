@@ -28,7 +28,8 @@ async fn incremental_backups_continue_during_a_full_backup(nodes: u64) {
     let store = S3::start().await;
     let stall = |method| *store.stall_full_backups.lock().unwrap() = method;
     let (target, options) = (format!("s3://{BUCKET}/counterfoil"), store.options());
-    let settings = settings(Path::new(&target)) + &format!("options = {options:?}\nkeep_full = 1\nkeep_days = 0\n");
+    let settings = settings(Path::new(&target))
+        + &format!("options = {options:?}\nunencrypted = true\nkeep_full = 1\nkeep_days = 0\n");
     let (cluster, channels) = cluster_of(nodes, &settings).await;
     let is_verified = |backup: &Value| backup["check"]["problem"] == "";
     let first = cluster.back_up("full");

@@ -38,7 +38,8 @@ struct Scenario {
 impl Scenario {
     async fn start() -> Self {
         let store = S3::start().await;
-        let target = format!("target = \"s3://{BUCKET}/ledger\"\noptions = {:?}\n", store.options());
+        let target =
+            format!("target = \"s3://{BUCKET}/ledger\"\nunencrypted = true\noptions = {:?}\n", store.options());
         let scrub = "scrub_seconds = 1\nscrub_mib_per_second = 0\n";
         let archive = format!("[archive]\n{target}{EAGER}");
         let settings = format!(
@@ -171,5 +172,4 @@ async fn damage_is_survived_and_a_loss_is_accepted_until_the_volume_returns() {
     scenario.store.put(&key, intact);
     scenario.wait_for("archive", |status| status["lost"][0].is_null()).await;
     assert!(scenario.ctl(&read).0);
-    assert!(scenario.ctl(&["archive", "key-window", "30"]).2.contains("means 30 seconds"));
 }

@@ -182,6 +182,7 @@ async fn backups_are_encrypted_and_cannot_be_restored_under_the_old_name() {
     let (succeeded, text, _) = run(&["backup", "key"]);
     assert!(succeeded);
     std::fs::write(&key, text).unwrap();
+    std::fs::create_dir(&target).unwrap();
     let settings = settings(&target) + &format!("key_file = {key:?}\n");
     let (cluster, channels) = cluster_of(1, &settings).await;
     cluster.first_backup().await;

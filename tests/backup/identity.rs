@@ -245,7 +245,7 @@ async fn a_first_target_that_hangs_does_not_hide_the_record_in_the_second() {
     options[0] = format!("endpoint=http://{}", silent.local_addr().unwrap());
     let mut node = Command::new(env!("CARGO_BIN_EXE_counterfoil"));
     node.env("COUNTERFOIL_BACKUP_TARGET", "s3://bucket").env("COUNTERFOIL_BACKUP_OPTIONS", format!("{options:?}"));
-    node.env("COUNTERFOIL_BACKUP_SECOND_TARGET", second.path());
+    node.env("COUNTERFOIL_BACKUP_SECOND_TARGET", second.path()).env("COUNTERFOIL_BACKUP_UNENCRYPTED", "true");
     cluster.start_by(0, node);
     let log = cluster.wait_for_exit(0).await;
     let last_start = log.rsplit("starting although").next().unwrap();

@@ -228,7 +228,10 @@ async fn backup_and_restore_work_with_an_object_store() {
     let store = S3::start().await;
     let target = format!("s3://{}/counterfoil", crate::support::s3::BUCKET);
     let options = store.options();
-    let settings = settings(Path::new(&target)) + &format!("options = {options:?}\n");
+    let keys = tempfile::NamedTempFile::new().unwrap();
+    let key_file = keys.path().to_str().unwrap();
+    std::fs::write(key_file, run(&["backup", "key"]).1).unwrap();
+    let settings = settings(Path::new(&target)) + &format!("options = {options:?}\nkey_file = {key_file:?}\n");
     let (cluster, _) = cluster_of(3, &settings).await;
     let writers = Writers::start(&cluster.endpoints(), 2, 1);
     cluster.first_backup().await;
@@ -240,7 +243,7 @@ async fn backup_and_restore_work_with_an_object_store() {
     let acked = writers.stop().await;
     let made = cluster.back_up("differential");
 
-    let mut source = vec!["--from", &target];
+    let mut source = vec!["--from", &target, "--key-file", key_file];
     source.extend(options.iter().flat_map(|option| ["--option", option]));
     let verified = json(&[&["backup", "verify", "--trial"], &source[..]].concat());
     assert_eq!(verified["backups"].as_array().unwrap().len(), 3, "{verified}");

@@ -1,4 +1,4 @@
-//! A restore repeats the revocations and suspensions that the backups hold after its point.
+//! A restore or a recovery never leaves access wider than the backups show it.
 
 use super::*;
 
@@ -15,6 +15,7 @@ impl Site {
             let arguments: Vec<&str> = ["certs", "--dir", &pki].into_iter().chain(arguments.split(' ')).collect();
             assert!(run(&arguments).0);
         }
+        std::fs::create_dir(site.path("backups")).unwrap();
         site
     }
 
@@ -49,9 +50,8 @@ impl Site {
     /// Starts a cluster that `ann` administers, in which `bob` and `eve` may create assets.
     fn start(&self) -> Cluster {
         let mut cluster = self.prepare("books");
+        cluster.administrator = "ann".to_owned();
         cluster.start_node(0);
-        self.ctl(&cluster, "ann", "access grant ann administrator --everything");
-        self.ctl(&cluster, "ann", "access enable");
         for who in ["ann", "bob", "eve"] {
             self.ctl(&cluster, "ann", &format!("access grant {who} operator --everything"));
         }
@@ -163,19 +163,129 @@ async fn a_restore_that_cannot_repeat_the_revocations_leaves_no_node_that_starts
     assert!(!succeeded && output.contains("no administrator") && output.contains(": suspend ann"), "{output}");
     second.start_node(0);
     assert!(second.wait_for_exit(0).await.contains("unfinished restore"));
-    assert!(site.restore(&second, &point, &["--skip-revocations"]).0);
+    assert!(site.restore(&second, &point, &["--administrator", "ann"]).1.contains("the principal is suspended"));
+    assert!(site.restore(&second, &point, &["--administrator", "eve"]).0);
     second.start_node(0);
-    assert!(site.may_operate(&second, "ann", ""));
+    site.ctl(&second, "eve", "access list");
+    assert!(!site.may_operate(&second, "ann", "") && site.may_operate(&second, "bob", ""));
     drop(second);
 
-    // Damage after the point must not prevent a restore, because it is a reason to choose an earlier point.
+    // Damage after the point hides revocations, so the operator must accept that.
+    let with_damage = |name: &str, cause: &str| {
+        let cluster = site.prepare(name);
+        let (succeeded, output) = site.restore(&cluster, &point, &[]);
+        assert!(!succeeded && output.contains(cause) && output.contains("--allow-missing-revocations"), "{output}");
+        let (succeeded, output) = site.restore(&cluster, &point, &["--allow-missing-revocations"]);
+        assert!(succeeded && output.contains(cause), "{output}");
+    };
     std::fs::remove_dir_all(site.path(&format!("backups/parts/{later}"))).unwrap();
-    let (_, output) = site.restored("third", &point, &[]);
-    assert!(output.contains("any revocations among them are not repeated"), "{output}");
+    with_damage("third", "no backup has");
     let manifests = std::fs::read_dir(site.path("backups/manifests")).unwrap().map(|file| file.unwrap().path());
     manifests
         .filter(|path| path.to_string_lossy().contains(&later))
         .for_each(|path| std::fs::write(path, "{").unwrap());
-    let (_, output) = site.restored("fourth", &point, &[]);
-    assert!(output.contains(&format!("such as {later}, so any revocations")), "{output}");
+    with_damage("fourth", &format!("such as {later}"));
+}
+
+#[tokio::test]
+async fn a_new_cluster_with_tls_requires_an_administrator_but_an_existing_one_does_not() {
+    let site = Site::new();
+    let mut new = site.prepare("new");
+    let (is_valid, _, error) = run(&["config", "check", "--config", new.config(0).to_str().unwrap()]);
+    assert!(!is_valid && error.contains("cluster.administrator"), "{error}");
+    // A node that is identified by its host is checked later, because it may only have lost its disk.
+    for environment in [Vec::new(), vec![("COUNTERFOIL_NODE_HOST", "127.0.0.1".into())]] {
+        new.members[0].environment = environment;
+        new.start_node(0);
+        assert!(new.wait_for_exit(0).await.trim_end().ends_with("the name in the administrator's certificate"));
+    }
+
+    let mut books = site.start();
+    assert!(books.terminate(0));
+    books.administrator.clear();
+    books.start_node(0);
+    assert!(site.may_operate(&books, "bob", ""));
+    assert!(run(&["config", "check", "--config", books.config(0).to_str().unwrap()]).0);
+}
+
+#[test]
+fn access_control_that_was_enabled_after_the_point_stays_enabled() {
+    let site = Site::new();
+    let books = site.start();
+    site.ctl(&books, "ann", "access disable");
+    let with_administrator = site.back_up(&books, "ann", "full");
+    site.ctl(&books, "ann", "access revoke ann administrator --everything");
+    let without = site.back_up(&books, "ann", "incremental");
+    site.ctl(&books, "ann", "access grant ann administrator --everything");
+    site.ctl(&books, "ann", "access enable");
+    site.back_up(&books, "ann", "incremental");
+    drop(books);
+
+    let (succeeded, output) = site.restore(&site.prepare("refused"), &without, &[]);
+    assert!(!succeeded && output.contains("enable access control") && output.contains("--administrator"), "{output}");
+    for (name, point, options, administrator) in [
+        ("second", &with_administrator, &[][..], "ann"),
+        ("third", &with_administrator, &["--skip-revocations"], "ann"),
+        ("fourth", &without, &["--administrator", "bob"], "bob"),
+    ] {
+        let (restored, _) = site.restored(name, point, options);
+        site.ctl(&restored, administrator, "access grant dan reader --everything");
+        let (succeeded, output) = site.try_ctl(&restored, "eve", "access grant eve administrator --everything");
+        assert!(!succeeded && output.contains("administrator over everything"), "{name}: {output}");
+    }
+}
+
+#[test]
+fn a_declined_request_stays_declined_and_a_later_policy_is_not_dropped_silently() {
+    let site = Site::new();
+    let books = site.start();
+    site.ctl(&books, "ann", "access grant bob administrator --everything");
+    let waiting = |cluster: &Cluster| -> Vec<u64> {
+        let listed: Value = serde_json::from_str(&site.ctl(cluster, "bob", "approval list")).unwrap();
+        listed["requests"].as_array().unwrap().iter().map(|request| number(&request["request_id"])).collect()
+    };
+    let request = |line: &str| {
+        assert!(site.try_ctl(&books, "ann", line).1.contains("APPROVAL_PENDING"), "{line}");
+        waiting(&books).pop().unwrap()
+    };
+    let without_policy = site.back_up(&books, "ann", "full");
+    site.ctl(&books, "bob", &format!("approval approve {}", request("approval require --credit-limits")));
+    let declined = request("access grant eve administrator --everything");
+    let undecided = request("access grant dan reader --everything");
+    let point = site.back_up(&books, "ann", "incremental");
+    site.ctl(&books, "bob", &format!("approval decline {declined}"));
+    site.back_up(&books, "ann", "incremental");
+    drop(books);
+
+    let (succeeded, output) = site.restore(&site.prepare("refused"), &without_policy, &[]);
+    assert!(!succeeded && output.contains("the approval policy was changed"), "{output}");
+    let (second, output) = site.restored("second", &point, &[]);
+    assert!(output.contains(&format!("decline approval request {declined}")), "{output}");
+    assert_eq!(waiting(&second), [undecided]);
+}
+
+#[test]
+fn a_node_that_has_missed_a_revocation_in_the_backups_is_not_recovered() {
+    let site = Site::new();
+    let mut books = site.start();
+    site.ctl(&books, "ann", "access suspend bob");
+    assert!(books.terminate(0));
+    let old_copy = site.path("old");
+    assert!(Command::new("cp").arg("-r").arg(&books.members[0].dir).arg(&old_copy).status().unwrap().success());
+    books.start_node(0);
+    site.ctl(&books, "ann", "access suspend eve");
+    site.back_up(&books, "ann", "full");
+    assert!(books.terminate(0));
+
+    let config = books.config(0).display().to_string();
+    let recover = |more: &[&str]| {
+        run(&[&["recover", "--config", &config, "--set", "cluster.name=second", "--i-accept-data-loss"], more].concat())
+    };
+    let directory = format!("--set=node.data_dir={old_copy}");
+    let (succeeded, _, error) = recover(&[&directory]);
+    assert!(!succeeded && error.contains("changes of access: suspend eve. Use `counterfoil restore`"), "{error}");
+    let (succeeded, _, error) = recover(&[&format!("--set=backup.target={}", site.path("unmounted"))]);
+    assert!(!succeeded && error.contains("failed to check whether the backups revoke access"), "{error}");
+    assert!(recover(&[]).0, "a current node has every revocation");
+    assert!(recover(&[&directory, "--allow-missing-revocations"]).0);
 }

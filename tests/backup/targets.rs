@@ -1,5 +1,6 @@
 //! Targets that fail in part, and targets that several timelines share.
 
+use counterfoil::core::rules::{LEVEL_FLOOR, LEVEL_NEWEST};
 use counterfoil::store::backup::objects::{Timeouts, open_vault_with};
 use counterfoil::store::backup::testing::Harm;
 use hyper::StatusCode;
@@ -65,7 +66,7 @@ async fn a_target_that_never_responds_is_reported_before_its_requests_time_out()
     let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let mut options = S3::start().await.options();
     options[0] = format!("endpoint=http://{}", silent.local_addr().unwrap());
-    let settings = format!("{UNSCHEDULED}target = \"s3://{BUCKET}/x\"\noptions = {options:?}\n");
+    let settings = format!("{UNSCHEDULED}target = \"s3://{BUCKET}/x\"\nunencrypted = true\noptions = {options:?}\n");
     let (cluster, _) = cluster_of(1, &settings).await;
     let problem = || cluster.ctl_json(&["backup", "status"])["last_problem"].to_string();
     wait_until(&cluster, || problem().contains("no response within")).await;
@@ -74,7 +75,10 @@ async fn a_target_that_never_responds_is_reported_before_its_requests_time_out()
 #[tokio::test(flavor = "multi_thread")]
 async fn a_bucket_with_object_lock_requires_no_option() {
     let store = S3::start().await;
-    let settings = format!("{UNSCHEDULED}target = \"s3://{BUCKET}/{LOCKED}\"\noptions = {:?}\n", store.options());
+    let settings = format!(
+        "{UNSCHEDULED}target = \"s3://{BUCKET}/{LOCKED}\"\nunencrypted = true\noptions = {:?}\n",
+        store.options()
+    );
     let (cluster, _) = cluster_of(1, &settings).await;
     let (full, _) = pay_and_back_up(&cluster, 100, "full").await;
     assert!(store.find(&format!("manifests/{full}")).0.starts_with(LOCKED));
@@ -83,7 +87,8 @@ async fn a_bucket_with_object_lock_requires_no_option() {
 #[tokio::test(flavor = "multi_thread")]
 async fn no_backup_builds_on_a_part_that_is_listed_but_unreadable() {
     let store = S3::start().await;
-    let settings = format!("{UNSCHEDULED}target = \"s3://{BUCKET}/x\"\noptions = {:?}\n", store.options());
+    let settings =
+        format!("{UNSCHEDULED}target = \"s3://{BUCKET}/x\"\nunencrypted = true\noptions = {:?}\n", store.options());
     let (cluster, _) = cluster_of(1, &settings).await;
     for (payment, status) in [(100, StatusCode::BAD_REQUEST), (200, StatusCode::UNAUTHORIZED)] {
         let (full, _) = pay_and_back_up(&cluster, payment, "full").await;
@@ -98,7 +103,8 @@ async fn no_backup_builds_on_a_part_that_is_listed_but_unreadable() {
 #[tokio::test(flavor = "multi_thread")]
 async fn an_unreadable_manifest_raises_the_alarm_on_a_node_that_has_cached_it() {
     let store = S3::start().await;
-    let settings = format!("{UNSCHEDULED}target = \"s3://{BUCKET}/x\"\noptions = {:?}\n", store.options());
+    let settings =
+        format!("{UNSCHEDULED}target = \"s3://{BUCKET}/x\"\nunencrypted = true\noptions = {:?}\n", store.options());
     let (cluster, _) = cluster_of(1, &settings).await;
     let alarm = || cluster.ctl_json(&["backup", "status"])["alarm"].as_str().unwrap_or_default().to_owned();
     let (older, _) = pay_and_back_up(&cluster, 100, "full").await;
@@ -113,7 +119,8 @@ async fn an_unreadable_manifest_raises_the_alarm_on_a_node_that_has_cached_it() 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_outage_is_no_longer_reported_once_the_target_is_back() {
     let store = S3::start().await;
-    let settings = format!("{UNSCHEDULED}target = \"s3://{BUCKET}/x\"\noptions = {:?}\n", store.options());
+    let settings =
+        format!("{UNSCHEDULED}target = \"s3://{BUCKET}/x\"\nunencrypted = true\noptions = {:?}\n", store.options());
     let (cluster, _) = cluster_of(1, &settings).await;
     let problem = || cluster.ctl_json(&["backup", "status"])["last_problem"].as_str().unwrap().to_owned();
     *store.fault.lock().unwrap() = Some(("manifests".to_owned(), StatusCode::FORBIDDEN));
@@ -140,15 +147,79 @@ async fn a_failed_job_is_no_longer_reported_once_another_node_has_succeeded() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_starts_without_its_share_and_uses_it_when_it_returns() {
+async fn a_node_starts_without_its_share_never_creates_it_and_uses_it_when_it_returns() {
     let dir = tempfile::tempdir().unwrap();
     let share = dir.path().join("share");
-    std::fs::write(&share, "in the way").unwrap();
+    // The mount point exists, but the share is not mounted.
+    std::fs::create_dir(&share).unwrap();
     let archive = format!("[archive]\ntarget = {:?}\n", share.join("archive"));
     let (cluster, _) = cluster_of(1, &format!("{archive}{UNSCHEDULED}target = {:?}\n", share.join("backups"))).await;
     wait_for_scrub_problem(&cluster, "share").await;
-    std::fs::remove_file(&share).unwrap();
+    let config = cluster.config(0).display().to_string();
+    let (is_valid, _, error) = run(&["config", "check", "--config", &config]);
+    assert!(!is_valid && error.contains("mount the target's share"), "{error}");
+    assert!(!run(&["ctl", "--endpoint", &cluster.running_endpoints(), "backup", "run", "full", "--wait", "60"]).0);
+    assert_eq!(share.read_dir().unwrap().count(), 0);
+
+    std::fs::create_dir(share.join("backups")).unwrap();
     pay_and_back_up(&cluster, 100, "full").await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_key_starts_a_new_chain_or_continues_the_unencrypted_one() {
+    let dir = tempfile::tempdir().unwrap();
+    let (mut cluster, _) = cluster_of(1, &format!("{UNSCHEDULED}target = {:?}\n", dir.path())).await;
+    let (plain, plain_end) = pay_and_back_up(&cluster, 100, "full").await;
+    let key_file = cluster.root().join("backup.key");
+    let key = run(&["backup", "key"]).1;
+    let with_key = ["--key-file", key_file.to_str().unwrap()];
+    cluster.members[0].environment = vec![("COUNTERFOIL_BACKUP_KEY_FILE", key_file.clone())];
+    let restart_with = async |cluster: &mut Cluster, keys: &str| {
+        assert!(cluster.terminate(0));
+        std::fs::write(&key_file, keys).unwrap();
+        cluster.start_node(0);
+        cluster.leader().await;
+    };
+    let tolerant = format!("{key}unencrypted\n");
+
+    restart_with(&mut cluster, &tolerant).await;
+    execute(&[cluster.channel(0)], transfer(101)).await;
+    let next = cluster.back_up("incremental");
+    assert_eq!(next["parent_id"], plain, "{next}");
+    assert_eq!(cluster.ctl_json(&["backup", "status"])["alarm"], "");
+    assert_eq!(restored_event(dir.path(), &with_key), number(&next["last_sequence"]));
+    assert_eq!(restored_event(dir.path(), &["--backup", &plain]), plain_end);
+    assert!(restore_error(dir.path(), &[]).contains("is encrypted"));
+
+    restart_with(&mut cluster, &key).await;
+    let (_, last) = pay_and_back_up(&cluster, 102, "incremental").await;
+    assert_eq!(restored_event(dir.path(), &with_key), last);
+    let listed = cluster.ctl_json(&["backup", "list"]).to_string();
+    assert!(listed.contains("add the line `unencrypted`"), "{listed}");
+    assert_eq!(restored_event(dir.path(), &["--backup", &plain]), plain_end);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_first_backup_after_a_raise_is_full_and_has_an_image_from_after_the_raise() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut cluster = Cluster::prepare("held", 1, &format!("{UNSCHEDULED}target = {:?}\n", dir.path()));
+    cluster.members[0].environment = vec![("COUNTERFOIL_CLUSTER_HOLD_LEVEL", LEVEL_FLOOR.to_string().into())];
+    cluster.start_node(0);
+    set_up(&[cluster.channel(0)]).await;
+    let (_, before) = pay_and_back_up(&cluster, 100, "full").await;
+    assert!(cluster.terminate(0));
+    cluster.members[0].environment.clear();
+    cluster.start_node(0);
+    wait_until(&cluster, || cluster.ctl_json(&["cluster", "status"])["feature_level"] == LEVEL_NEWEST).await;
+
+    for payment in [101, 102] {
+        pay_and_back_up(&cluster, payment, "incremental").await;
+    }
+    let listed = json(&["backup", "list", "--from", dir.path().to_str().unwrap()]);
+    let kinds: Vec<&Value> = listed["backups"].as_array().unwrap().iter().map(|backup| &backup["kind"]).collect();
+    assert_eq!(kinds, ["full", "full", "incremental"]);
+    let report = restore(dir.path(), &Cluster::prepare("new", 1, SMALL), &[]);
+    assert!(number(&report["image_sequence"]) > before, "{report}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -156,7 +227,10 @@ async fn every_tool_reports_a_dead_second_target_until_it_is_back() {
     let dir = tempfile::tempdir().unwrap();
     let store = S3::start().await;
     *store.fault.lock().unwrap() = Some(("offsite".to_owned(), StatusCode::FORBIDDEN));
-    let second = format!("second_target = \"s3://{BUCKET}/offsite\"\nsecond_options = {:?}\n", store.options());
+    let second = format!(
+        "second_target = \"s3://{BUCKET}/offsite\"\nunencrypted = true\nsecond_options = {:?}\n",
+        store.options()
+    );
     let (cluster, _) = cluster_of(1, &format!("{UNSCHEDULED}target = {:?}\n{second}", dir.path())).await;
     let endpoint = cluster.running_endpoints();
     let tools: [&[&str]; 3] = [&["top"], &["ctl", "cluster", "readiness"], &["ctl", "cluster", "status"]];
@@ -182,9 +256,8 @@ async fn no_backup_builds_on_a_corrupt_part_while_the_other_target_is_down() {
     let dir = tempfile::tempdir().unwrap();
     let first = dir.path().join("first");
     let second = dir.path().join("second");
-    std::fs::write(&second, "in the way").unwrap();
-    let (cluster, _) =
-        cluster_of(1, &format!("{UNSCHEDULED}target = {first:?}\nsecond_target = {:?}\n", second.join("x"))).await;
+    std::fs::create_dir(&first).unwrap();
+    let (cluster, _) = cluster_of(1, &format!("{UNSCHEDULED}target = {first:?}\nsecond_target = {second:?}\n")).await;
     let (full, _) = pay_and_back_up(&cluster, 100, "full").await;
     let part = first.join(format!("parts/{full}/log-000001"));
     std::fs::write(&part, Harm::Corrupt.apply(&std::fs::read(&part).unwrap()).unwrap()).unwrap();

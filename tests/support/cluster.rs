@@ -81,6 +81,8 @@ pub struct Cluster {
     pub members: Vec<Member>,
     /// The cluster name, which determines the cluster's identity.
     pub name: String,
+    /// The value of `cluster.administrator`. It takes effect when a node is next started.
+    pub administrator: String,
     settings: String,
     root: tempfile::TempDir,
 }
@@ -112,7 +114,8 @@ impl Cluster {
     pub fn prepare(name: &str, count: u64, settings: &str) -> Self {
         let root = tempfile::tempdir().expect("a temporary directory");
         let members: Vec<Member> = (1..=count).map(|id| Member::new(root.path(), id, JoinMode::Founder)).collect();
-        let cluster = Self { members, name: name.to_owned(), settings: settings.to_owned(), root };
+        let cluster =
+            Self { members, name: name.to_owned(), administrator: String::new(), settings: settings.to_owned(), root };
         for index in 0..cluster.members.len() {
             cluster.write_config(index);
         }
@@ -168,6 +171,9 @@ impl Cluster {
             self.name,
             member.join_mode == JoinMode::Joins,
         );
+        if !self.administrator.is_empty() {
+            text += &format!("administrator = {:?}\n", self.administrator);
+        }
         for member in self.members.iter().filter(|member| member.join_mode == JoinMode::Founder) {
             text += &format!(
                 "[[cluster.members]]\nid = {}\nclient_endpoint = \"{}\"\nraft_endpoint = \"{}\"\n",

@@ -17,8 +17,8 @@ const NODES: u16 = 3;
 const SERVICES: u16 = 5;
 /// The distance between the ports of a node's services.
 const SERVICE_OFFSET: u16 = 100;
-/// The ports that the stored membership of the level 4 cluster fixes. The other releases use ports below 26,000.
-const RELEASED_PORTS: RangeInclusive<u16> = 30_101..=30_403;
+/// The ports that the stored memberships of the last two releases fix. The other releases use ports below 26,000.
+const RELEASED_PORTS: [RangeInclusive<u16>; 2] = [30_101..=30_403, 31_101..=31_403];
 
 fn is_free(port: u16) -> bool {
     net::probe((Ipv4Addr::LOCALHOST, port).into()).is_ok()
@@ -54,7 +54,7 @@ pub fn free_port() -> u16 {
     let start = (std::process::id() % 600) as u16 * 10;
     loop {
         let port = 26_000 + (start + NEXT.fetch_add(1, Ordering::Relaxed)) % 6_000;
-        if !RELEASED_PORTS.contains(&port) && is_free(port) {
+        if !RELEASED_PORTS.iter().any(|released| released.contains(&port)) && is_free(port) {
             return port;
         }
     }

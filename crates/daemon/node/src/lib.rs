@@ -72,6 +72,7 @@ use counterfoil_server::load::DiskSpace;
 use counterfoil_server::metrics::Sources;
 use counterfoil_server::trace::Tracer;
 use counterfoil_server::{self as server, Parts, Service};
+use counterfoil_store::backup::restore::ensure_no_unfinished_restore;
 use counterfoil_store::identity::{DataDir, Identity};
 use counterfoil_store::{Disk, fencing};
 
@@ -143,6 +144,7 @@ impl Node {
     /// Returns the errors of [`Self::start`].
     pub async fn start_on<L: Bind>(mut config: Config, disk: Disk, links: Links) -> Result<Self, NodeError> {
         if counterfoil_store::identity::read(&disk, &config.node.data_dir)?.is_none() {
+            ensure_no_unfinished_restore(&disk, &config.node.data_dir)?;
             config.check_new()?;
             // A node with `node.host` may instead have lost its disk. It is checked when it is about to form a cluster.
             if !config.node.is_identified_by_host() {
