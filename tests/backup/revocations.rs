@@ -170,12 +170,14 @@ async fn a_restore_that_cannot_repeat_the_revocations_leaves_no_node_that_starts
     assert!(!site.may_operate(&second, "ann", "") && site.may_operate(&second, "bob", ""));
     drop(second);
 
-    // Damage after the point hides revocations, so the operator must accept that.
+    // Damage after the point hides revocations, so the operator must accept that. The second timeline may already have
+    // backed up the suspension, so these restores appoint an administrator too.
     let with_damage = |name: &str, cause: &str| {
         let cluster = site.prepare(name);
-        let (succeeded, output) = site.restore(&cluster, &point, &[]);
+        let (succeeded, output) = site.restore(&cluster, &point, &["--administrator=eve"]);
         assert!(!succeeded && output.contains(cause) && output.contains("--allow-missing-revocations"), "{output}");
-        let (succeeded, output) = site.restore(&cluster, &point, &["--allow-missing-revocations"]);
+        let (succeeded, output) =
+            site.restore(&cluster, &point, &["--administrator=eve", "--allow-missing-revocations"]);
         assert!(succeeded && output.contains(cause), "{output}");
     };
     std::fs::remove_dir_all(site.path(&format!("backups/parts/{later}"))).unwrap();
