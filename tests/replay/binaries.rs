@@ -12,7 +12,7 @@ use crate::trace::{Trace, assert_no_differences, describe_entry, describe_record
 use crate::{coverage, follower, generate};
 
 /// The seeds of the random logs that a release pins.
-const PINNED_SEEDS: Range<u64> = 0..225;
+const PINNED_SEEDS: Range<u64> = 0..310;
 /// The number of nodes that run at once.
 const WORKERS: usize = 3;
 

@@ -22,7 +22,7 @@ struct Requirements {
     rejections: usize,
 }
 
-const LEVELS: [Requirements; 4] = [
+const LEVELS: [Requirements; 5] = [
     Requirements {
         commands: &[
             1, 2, 3, 4, 5, 6, 10, 11, 12, 20, 21, 22, 23, 24, 30, 31, 32, 33, 40, 41, 42, 43, 44, 45, 50, 51, 52, 53,
@@ -52,6 +52,12 @@ const LEVELS: [Requirements; 4] = [
         situations: &["lot resolution", "coarse command", "stall", "accepted loss", "fork", "lost volume"],
         events: 105,
         rejections: 135,
+    },
+    Requirements {
+        commands: &[120, 121, 122, 123, 124, 125, 126],
+        situations: &["preview", "lapse"],
+        events: 115,
+        rejections: 158,
     },
 ];
 
@@ -87,6 +93,7 @@ impl Coverage {
         self.see("lot resolution", proposal.resolved.is_some());
         self.see("coarse command", !proposal.coarse.is_empty());
         self.see("stall", proposal.follows_stall);
+        self.see("lapse", !proposal.lapses.is_empty());
         self.see("accepted loss", !bench.ledger.lost_volumes().is_empty());
         self.see("fork", !bench.ledger.forks().is_empty());
         self.see("lost volume", matches!(proposal.archive, Some(ArchiveStep::AddLostVolume(_))));

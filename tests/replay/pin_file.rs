@@ -46,6 +46,11 @@ impl PinnedLog {
         Self { log, checksums: trace.steps.iter().map(checksum).collect(), hash: hash(&trace.steps), chain }
     }
 
+    /// Identifies the entries and their results.
+    pub fn fingerprint(&self) -> [u8; blake3::OUT_LEN] {
+        blake3::hash(&[&self.log.to_bytes()[..], &self.hash, self.chain.as_bytes()].concat()).into()
+    }
+
     /// Describes the first difference between the pinned results and `trace`, which ends early if the replay panicked.
     pub fn difference(&self, trace: &Trace) -> Option<String> {
         for (offset, pinned) in self.checksums.iter().enumerate() {

@@ -1,5 +1,6 @@
 //! The short check: this build's core and store against the pinned results.
 
+use std::collections::BTreeSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::LazyLock;
 
@@ -9,7 +10,7 @@ use crate::trace::{Trace, assert_no_differences};
 use crate::{coverage, in_process};
 
 /// The releases that pinned logs, each with its feature level.
-const RELEASES: [(&str, u32); 1] = [("f8ea26d5", 4)];
+const RELEASES: [(&str, u32); 2] = [("f8ea26d5", 4), ("8ed3876b", 5)];
 
 /// Opening a store takes longer than applying a transcript, so only logs with this many bytes go through the store.
 const STORED_BYTES_MIN: usize = 8 << 10;
@@ -17,8 +18,10 @@ const STORED_BYTES_MIN: usize = 8 << 10;
 static PINNED: LazyLock<[Vec<PinnedLog>; RELEASES.len()]> =
     LazyLock::new(|| RELEASES.map(|(release, _)| pin_file::read(release)));
 
+/// Returns the pinned logs. Several releases may pin the same log with the same results, which is returned once.
 fn all_logs() -> Vec<&'static PinnedLog> {
-    PINNED.iter().flatten().collect()
+    let mut seen = BTreeSet::new();
+    PINNED.iter().flatten().filter(|pinned| seen.insert(pinned.fingerprint())).collect()
 }
 
 /// Replays the logs and compares their results. Short logs are reported first, because they are the easiest to read.
