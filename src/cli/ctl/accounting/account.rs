@@ -5,13 +5,10 @@ use bytes::Bytes;
 use super::accounts;
 use super::arguments::bound;
 use crate::cli::ctl::base::keys::user_data;
-use crate::cli::ctl::base::values::{new_id, parse, positive};
+use crate::cli::ctl::base::values::{limit, new_id, parse};
 use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, ListArgs, cleared, print, words};
 use crate::cli::table::Table;
 use crate::client::{accounting, api, id_to_hex};
-
-/// The value that removes a trading limit.
-const NO_LIMIT: &str = "none";
 
 #[derive(Debug, clap::Subcommand)]
 pub enum Verb {
@@ -176,20 +173,14 @@ pub async fn run(context: &mut Context, verb: Verb) -> Result<(), CliError> {
         Verb::Close(change) => set_state(context, change, api::AccountState::Closed).await,
         Verb::SetLimits { account, asset, order_max, open_max, position_max, key } => {
             let asset = context.names.asset(&asset).await?;
-            let is_removed = |text: &Option<String>| text.as_deref() == Some(NO_LIMIT);
-            let limit = |option, text: &Option<String>| match text {
-                Some(amount) if !is_removed(text) => positive(option, amount, asset.scale),
-                _ => Ok(0),
-            };
-            let limits = api::TradingLimits {
-                order_max: limit("--order-max", &order_max)?,
-                open_max: limit("--open-max", &open_max)?,
-                position_max: limit("--position-max", &position_max)?,
-            };
+            let (order_max, clears_order_max) = limit("--order-max", order_max.as_deref(), asset.scale)?;
+            let (open_max, clears_open_max) = limit("--open-max", open_max.as_deref(), asset.scale)?;
+            let (position_max, clears_position_max) = limit("--position-max", position_max.as_deref(), asset.scale)?;
+            let limits = api::TradingLimits { order_max, open_max, position_max };
             let clear = api::ClearedSettings {
-                order_max: is_removed(&order_max),
-                open_max: is_removed(&open_max),
-                position_max: is_removed(&position_max),
+                order_max: clears_order_max,
+                open_max: clears_open_max,
+                position_max: clears_position_max,
                 ..Default::default()
             };
             let set = api::SetTradingLimits {

@@ -89,7 +89,13 @@ fn set_policy(policy: api::ApprovalPolicy) -> Body {
 }
 
 async fn require(context: &mut Context, args: Require) -> Result<(), CliError> {
-    let mut policy = if args.reset_omitted { api::ApprovalPolicy::default() } else { stored_policy(context).await? };
+    let mut policy = if args.reset_omitted {
+        api::ApprovalPolicy::default()
+    } else if let Some(first) = policy_of_first_attempt(context, &args.key).await? {
+        first
+    } else {
+        stored_policy(context).await?
+    };
     policy.access_changes = true;
     policy.forced_postings |= args.forced_postings;
     policy.trade_corrections |= args.trade_corrections;
@@ -110,6 +116,23 @@ async fn require(context: &mut Context, args: Require) -> Result<(), CliError> {
         }
     }
     context.execute(args.key, set_policy(policy)).await
+}
+
+/// Returns the policy that a command with this key has requested. A retry must keep the same settings, even if the stored
+/// policy has changed since.
+async fn policy_of_first_attempt(context: &Context, key: &Key) -> Result<Option<api::ApprovalPolicy>, CliError> {
+    let Some(id) = key.id() else { return Ok(None) };
+    let result = context.client.find_command_result(api::CommandScope::Admin, 0, id).await?;
+    let Some(position) = result.and_then(|result| result.position) else { return Ok(None) };
+    let events = context.client.record_events(position.sequence).await?;
+    Ok(events.into_iter().find_map(|event| match event.body? {
+        api::event::Body::ApprovalPolicySet(set) => set.policy,
+        api::event::Body::ApprovalRequested(request) => match request.command?.body? {
+            Body::SetApprovalPolicy(set) => set.policy,
+            _ => None,
+        },
+        _ => None,
+    }))
 }
 
 async fn decide(context: &mut Context, args: Decide, decision: api::Decision) -> Result<(), CliError> {

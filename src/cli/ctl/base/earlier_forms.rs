@@ -8,7 +8,7 @@ use crate::client::{Client, ClientError};
 use crate::core::command::AuctionRules;
 
 /// Returns the first result of a command that was rejected with `ID_REUSED`, if its id belongs to its earlier form.
-/// The id is in use, so this executes nothing.
+/// The id is in use, or its command waits for approval, so this executes nothing.
 pub async fn first_result(
     client: &Client,
     command: api::Command,
@@ -17,7 +17,7 @@ pub async fn first_result(
     let Some(body) = command.body else { return Ok(None) };
     let Some(earlier) = earlier_form(client, body, conflicting_sequence).await else { return Ok(None) };
     let result = client.execute(api::Command { body: Some(earlier), ..command }).await?;
-    Ok((result.duplicate && result.rejection() != api::Rejection::IdReused).then_some(result))
+    Ok((result.rejection() != api::Rejection::IdReused).then_some(result))
 }
 
 async fn earlier_form(client: &Client, body: Body, sequence: u64) -> Option<Body> {

@@ -40,6 +40,21 @@ pub fn optional(option: &'static str, text: Option<&str>, scale: u32) -> Result<
     text.map(|text| positive(option, text, scale)).transpose()
 }
 
+/// The value that removes a limit.
+const NO_LIMIT: &str = "none";
+
+/// Parses a limit. Returns its amount, which is 0 if it is omitted or removed, and whether it is removed.
+pub fn limit(option: &'static str, text: Option<&str>, scale: u32) -> Result<(u64, bool), CliError> {
+    match text {
+        None => Ok((0, false)),
+        Some(NO_LIMIT) => Ok((0, true)),
+        Some(text) => match parse(option, text, scale)? {
+            0 => Err(CliError::usage(option, format!("must be above 0; use `{NO_LIMIT}` to remove the limit"))),
+            amount => Ok((amount, false)),
+        },
+    }
+}
+
 /// Like [`parse`], but the number may be negative.
 pub fn signed(option: &'static str, text: &str, scale: u32) -> Result<i64, CliError> {
     let (sign, digits) = text.trim().strip_prefix('-').map_or((1, text), |digits| (-1, digits));

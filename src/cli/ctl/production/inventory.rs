@@ -149,7 +149,8 @@ pub struct Receive {
 /// The lot that a stock movement applies to.
 #[derive(Debug, clap::Args)]
 pub struct Lot {
-    /// Lot number [default: take from the lots that expire first, then from the oldest]
+    /// Lot number; an adjustment or a count of a lot-tracked item requires it [default: take from the lots that expire
+    /// first, then from the oldest]
     #[arg(long, default_value = "", hide_default_value = true)]
     lot: String,
 }

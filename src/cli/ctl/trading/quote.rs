@@ -1,6 +1,6 @@
 //! `ctl quote`: sets, cancels and shows a market maker's quotes, and their protection.
 
-use crate::cli::ctl::base::values::{parse, positive};
+use crate::cli::ctl::base::values::{limit, parse, positive};
 use crate::cli::ctl::base::words::{self, SelfTradePrevention};
 use crate::cli::ctl::base::{Account, CliError, ConsistencyArgs, Context, Key, cleared};
 use crate::cli::table::{Facts, Table, nonzero, time};
@@ -158,11 +158,8 @@ fn side(text: &str, market: &Market) -> Result<(Option<u64>, u64), CliError> {
 
 async fn set_protection(context: &mut Context, protect: Protect) -> Result<(), CliError> {
     let asset = context.names.asset(&protect.asset).await?;
-    let is_removed = |text: &Option<String>| text.as_deref() == Some("none");
-    let limit = |option, text: &Option<String>| match text {
-        Some(amount) if !is_removed(text) => positive(option, amount, asset.scale),
-        _ => Ok(0),
-    };
+    let (traded_max, clears_traded_max) = limit("--traded-max", protect.traded_max.as_deref(), asset.scale)?;
+    let (net_max, clears_net_max) = limit("--net-max", protect.net_max.as_deref(), asset.scale)?;
     let account_id = context.account(&protect.account).await?;
     let window_ms = match protect.window {
         Some(window_ms) => window_ms,
@@ -177,13 +174,13 @@ async fn set_protection(context: &mut Context, protect: Protect) -> Result<(), C
         account_id,
         asset_id: asset.asset_id,
         window_ms,
-        traded_max: limit("--traded-max", &protect.traded_max)?,
-        net_max: limit("--net-max", &protect.net_max)?,
+        traded_max,
+        net_max,
         block_ms: protect.block.unwrap_or(0),
         clear: cleared(api::ClearedSettings {
             all: protect.none,
-            traded_max: is_removed(&protect.traded_max),
-            net_max: is_removed(&protect.net_max),
+            traded_max: clears_traded_max,
+            net_max: clears_net_max,
             block_ms: protect.block == Some(0),
             ..Default::default()
         }),
