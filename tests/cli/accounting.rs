@@ -167,17 +167,14 @@ fn assert_reports_of_a_period(books: &Books) {
 }
 
 #[test]
-fn an_income_statement_omits_an_unmarked_closing_entry() {
+fn an_income_statement_omits_only_marked_closing_entries() {
     let books = Books::open();
     for account in ["fees --type revenue", "rent --type expense", "owner --type equity"] {
         books.text(&format!("account open {account}"));
     }
     let post = |legs: &str, date: &str| books.text(&format!("transaction create --leg {legs} --date {date}"));
     let assert_income = |period: &str, income: &str| {
-        assert_shows(
-            &books.text(&format!("report income-statement {period}")),
-            &[&format!("(net income) SEK {income}")],
-        );
+        assert_shows(&books.text(&format!("report income-statement {period}")), &[income]);
     };
     post("vault fees 100 SEK", "2023-03-01");
     // The owner pays the rent, and later takes over a part of it.
@@ -185,13 +182,25 @@ fn an_income_statement_omits_an_unmarked_closing_entry() {
     post("owner rent 5 SEK", "2023-05-01");
     post("vault fees 7 SEK", "2024-01-05");
     post("fees owner 100 SEK --leg owner rent 25 SEK --key close", "2023-12-31");
-    assert_income("--from 2023-01-01 --through 2023-12-31", "75.00");
+    let unmarked = books.text("report income-statement --from 2023-01-01 --through 2023-12-31");
+    assert!(!unmarked.contains("SEK"), "the unmarked entry counts: {unmarked}");
+    books.text("period mark-closing close");
+    assert_income("--from 2023-01-01 --through 2023-12-31", "(net income) SEK 75.00");
     books.text("transaction reverse close --key reopen --date 2024-01-10");
-    assert_income("--from 2024-01-01", "7.00");
+    assert_income("--from 2024-01-01", "(net income) SEK 7.00");
+    // This correction empties a revenue account into equity, but it is no closing entry.
     books.text("transfer create --debit fees --credit owner --asset SEK --amount 107");
-    assert_income("--from 2023-01-01", "82.00");
-    post("owner rent 25 SEK --metadata entry=ordinary", "2024-02-01");
-    assert_income("--from 2023-01-01", "107.00");
+    assert_income("--from 2023-01-01", "(net loss) SEK 25.00");
+}
+
+#[test]
+fn an_income_statement_requires_the_type_of_every_account_that_changed() {
+    let books = Books::open();
+    books.text("account open workshops");
+    books.text("transaction create --leg vault workshops 24 SEK");
+    books.fails(1, "report income-statement --asset SEK", &["workshops"]);
+    books.text("account describe workshops --type revenue");
+    assert_shows(&books.text("report income-statement --asset SEK"), &["(net income) SEK 24.00"]);
 }
 
 #[test]

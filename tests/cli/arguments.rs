@@ -41,20 +41,26 @@ fn config_check_validates_values_and_referenced_files() {
     };
     assert_refused(&["telemetry.log_filter=inf"], "neither a level");
     assert_refused(&["telemetry.log_filter=counterfoil=loud"], "telemetry.log_filter");
-    assert_refused(&["backup.target=s3://b/x", "backup.options=[\"reigon=eu\"]"], "no option reigon");
+    assert_refused(
+        &["backup.target=s3://b/x", "backup.unencrypted=true", "backup.options=[\"reigon=eu\"]"],
+        "no option reigon",
+    );
     let files =
         ["certificate_file=a", "key_file=b", "node_ca_file=c", "client_ca_file=d"].map(|key| format!("tls.{key}"));
-    assert_refused(&files.each_ref().map(String::as_str), "certificates: a: No such file");
+    let settings = [&files.each_ref().map(String::as_str)[..], &["cluster.administrator=admin"]].concat();
+    assert_refused(&settings, "certificates: a: No such file");
     let everywhere = "cluster.members=[{id=1,client_endpoint=\"10.0.0.1:1\",raft_endpoint=\"0.0.0.0:2\"}]";
     assert_refused(&[everywhere], "is a wildcard listen address");
     let mut without_authorities = Command::new(env!("CARGO_BIN_EXE_counterfoil"));
-    without_authorities.args(check(&["backup.target=s3://b/x"])).env_clear().env("SSL_CERT_FILE", "/nowhere");
+    without_authorities
+        .args(check(&["backup.target=s3://b/x", "backup.unencrypted=true"]))
+        .env_clear()
+        .env("SSL_CERT_FILE", "/nowhere");
     assert!(
         !without_authorities.output().expect("the binary runs").status.success(),
         "there is no fallback to built-in CAs"
     );
-    let good = check(&["backup.target=/nowhere/that/is/there"]);
-    assert!(counterfoil(&good.iter().map(String::as_str).collect::<Vec<_>>()).status.success());
+    assert_refused(&["backup.target=/nowhere/that/is/there"], "is missing");
     assert!(!Path::new("/nowhere").exists(), "the check creates no directory");
 }
 

@@ -4,6 +4,8 @@ use std::path::PathBuf;
 use std::process::Output;
 use std::time::{Duration, Instant};
 
+use counterfoil::client::{Client, ClientOptions, api, key_to_bytes};
+use counterfoil::net::tls::{Credentials, TlsFiles, dial_tls};
 use serde_json::Value;
 
 use crate::support::dev::{Dev, TIMEOUT, free_ports};
@@ -62,6 +64,15 @@ impl SecureCluster {
 
     fn actions(&self, filter: &str) -> Vec<String> {
         self.trail(None, filter).iter().map(|row| row[4].to_owned()).collect()
+    }
+
+    /// Returns a client of the administrator.
+    fn client(&self) -> Client {
+        let [certificate, key, authority] =
+            ["admin.pem", "admin-key.pem", "node-ca.pem"].map(|file| self.certificates.join(file));
+        let files = TlsFiles { certificate, key, authorities: vec![authority], ..TlsFiles::default() };
+        let dial = dial_tls(Credentials::load(files).expect("valid certificates"));
+        Client::over(dial, &Vec::from_iter(self.dev.endpoints()), ClientOptions::default()).expect("a valid endpoint")
     }
 
     fn add_plant(&self) {
@@ -204,10 +215,9 @@ fn an_expiry_with_a_unit_means_the_same_for_tokens_and_transfers() {
         let now = std::time::UNIX_EPOCH.elapsed().expect("after 1970").as_secs_f64();
         ((time.as_f64().expect("a time") / 1e9 - now) / 3_600.0).round() as u64
     };
-    for (name, lifetime, hours) in [("ann", "1h", 1), ("bob", "2", 48)] {
+    for (name, lifetime, hours) in [("ann", "1h", 1), ("bob", "2d", 48)] {
         cluster.ctl(&format!("access grant {name} reader --everything"));
-        let output = cluster.run(None, &format!("ctl access token {name} --expires-in {lifetime}"));
-        assert_eq!(String::from_utf8_lossy(&output.stderr).contains(" days"), lifetime == "2", "{output:?}");
+        cluster.ctl(&format!("access token {name} --expires-in {lifetime}"));
         let list = json("access list");
         let principal = list["principals"].as_array().expect("a list").iter().find(|it| it["name"] == name);
         assert_eq!(hours_until(&principal.expect(name)["tokens"][0]["expires_at"]), hours);
@@ -231,6 +241,51 @@ fn an_expiry_with_a_unit_means_the_same_for_tokens_and_transfers() {
     }
 }
 
+#[tokio::test]
+async fn a_new_requirement_of_approval_keeps_the_others() {
+    let cluster = SecureCluster::start();
+    cluster.ctl("access grant ann administrator --everything");
+    let directory = cluster.certificates.display();
+    cluster.succeed(None, &format!("certs client ann --dir {directory}"));
+    let request = |line: &str| {
+        let error = String::from_utf8(cluster.run(None, &format!("ctl {line}")).stderr).expect("UTF-8");
+        assert!(error.contains("APPROVAL_PENDING"), "{line}: {error}");
+    };
+    let policy_after = |options: &str| {
+        request(&format!("approval require {options}"));
+        let id = &cluster.json("approval list")["requests"][0]["request_id"];
+        cluster.ctl(&format!(
+            "--certificate-file {directory}/ann.pem --key-file {directory}/ann-key.pem approval approve {id}"
+        ));
+        cluster.json("approval policy")
+    };
+    let first = "--forced-postings --payments-above USD=5 --payments-above AAPL=7 --automated-payer ann --expires-in 2h --key first";
+    let mut expected = policy_after(first);
+    expected["credit_limits"] = true.into();
+    expected["payment_thresholds"][0]["amount"] = 900.into();
+    assert_eq!(policy_after("--credit-limits --payments-above USD=9"), expected);
+    assert_eq!(cluster.json(&format!("approval require {first}"))["duplicate"], true);
+
+    let reset = policy_after("--credit-limits --reset-omitted");
+    assert_eq!([&reset["credit_limits"], &reset["forced_postings"]], [true, false]);
+    assert_eq!(reset["payment_thresholds"], serde_json::json!([]));
+
+    // The form that `ctl` sent before version 0.5.0 waits for approval, and its retry must say so.
+    let clear = Some(api::ClearedSettings { all: true, ..Default::default() });
+    let terms = api::SetAccountAsset {
+        account_id: 1001,
+        asset_id: 1,
+        allowed: true,
+        credit_limit: 5_000,
+        clear,
+        ..Default::default()
+    };
+    let body = Some(api::command::Body::SetAccountAsset(terms));
+    let waiting = cluster.client().execute(api::Command { id: key_to_bytes("credit"), linked: false, body }).await;
+    assert_eq!(waiting.expect("a result").rejection(), api::Rejection::ApprovalPending);
+    request("account set-asset 1001 --asset USD --credit-limit 50 --key credit");
+}
+
 #[test]
 fn ambiguous_values_are_usage_errors() {
     let cluster = SecureCluster::start();
@@ -241,6 +296,9 @@ fn ambiguous_values_are_usage_errors() {
     for (arguments, expected) in [
         (&*format!("{hold} --expires-at 1970-01-01T00:00:00Z"), "after the start of 1970"),
         (&*format!("{hold} --expires-in 18446744073709551615"), "too large"),
+        (&*format!("{hold} --expires-in 0"), "--expires-in"),
+        ("access token admin --expires-in 30", "requires a unit, such as 30d or 30s"),
+        ("archive key-window 30", "requires a unit, such as 30d or 30s"),
         ("market hours AAPL/USD --open 09:00 --close 17:00 --holiday 27-01-06", "expected a date"),
         ("production plan add WEEK --demand GOLD=1,due=2027-01-01,due=2027-02-01", "more than once"),
         ("production plan add WEEK --demand GOLD=2,due=2027-01-01", "no line number after"),

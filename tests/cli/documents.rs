@@ -1,4 +1,4 @@
-//! Stock movements that name their documents, at API level 5 and for a caller that declares no level.
+//! Stock movements that name their documents.
 
 use serde_json::Value;
 
@@ -27,25 +27,17 @@ impl Works {
         works
     }
 
-    /// Runs a command at API level 5.
     pub fn run(&self, line: &str) -> Value {
-        ctl_json(&self.dev, &format!("--api-level 5 {line}"))
+        ctl_json(&self.dev, line)
     }
 
     fn sequence(&self, line: &str) -> u64 {
         number(&self.run(line)["position"]["sequence"])
     }
 
-    /// Asserts that a command is rejected at API level 5, and accepted from a caller that declares no level.
     #[track_caller]
-    fn guesses_only_for_older_callers(&self, line: &str, rejection: &str) {
-        self.rejects(line, rejection);
-        ctl_json(&self.dev, line);
-    }
-
-    #[track_caller]
-    fn rejects(&self, line: &str, expected: &str) {
-        let error = ctl_error(&self.dev, &format!("--api-level 5 {line}"));
+    pub fn rejects(&self, line: &str, expected: &str) {
+        let error = ctl_error(&self.dev, line);
         assert!(error.contains(expected), "{line}: {error}");
     }
 
@@ -74,33 +66,48 @@ impl Works {
 }
 
 #[test]
-fn api_level_5_refuses_what_an_older_caller_leaves_to_a_guess() {
+fn counted_goods_do_not_escape_a_recall() {
     let works = Works::start();
-    works.guesses_only_for_older_callers(
-        "inventory count --location 20 --asset GLUE --counted 3 --reason FOUND",
-        "LOT_REQUIRED",
-    );
-    works.guesses_only_for_older_callers(
-        "inventory adjust --location 20 --asset GLUE --by 1 --reason FOUND",
-        "LOT_REQUIRED",
-    );
+    works.receive("GLUE", "--from 33 --lot G-1");
+    let count = "inventory count --location 20 --asset GLUE --reason STOCKTAKE --counted";
+    works.run(&format!("{count} 1 --lot G-1"));
+    works.rejects(&format!("{count} 10"), "LOT_REQUIRED");
+    works.rejects("inventory adjust --location 20 --asset GLUE --by 9 --reason FOUND", "LOT_REQUIRED");
+    works.run(&format!("{count} 10 --lot G-1"));
+    works.run("inventory quarantine --asset GLUE --lot G-1 --reason RECALL");
+    let stock = &works.run("inventory on-hand WORKS --asset GLUE")["stock"][0];
+    assert_eq!([&stock["on_hand"], &stock["available"]], [10, 0]);
+}
 
-    let purchase = works.purchase("TUBE=20,due=2027-01-04,price=2.00");
-    let [first, ..] = [33, 33, 33].map(|supplier| works.receive("TUBE", &format!("--from {supplier}")));
-    let assign = format!("production purchase receive {purchase} --quantity 10");
-    works.guesses_only_for_older_callers(&assign, "RECEIPT_REQUIRED");
-    works.run(&format!("{assign} --receipt {first}"));
+#[test]
+fn a_purchase_does_not_guess_its_receipt() {
+    let works = Works::start();
+    let [cheap, dear] =
+        ["10.00", "16.00"].map(|price| works.purchase(&format!("TUBE=10,due=2027-01-04,price={price}")));
+    let first = works.receive("TUBE", "--from 33");
+    works.run("inventory issue --location 20 --asset TUBE --quantity 10 --to 1001");
+    works.receive("TUBE", "--from 33");
+    let assign = |purchase| format!("production purchase receive {purchase} --quantity 10");
+    works.rejects(&assign(cheap), "RECEIPT_REQUIRED");
+    works.run(&format!("{} --receipt {first}", assign(cheap)));
+    works.run(&assign(dear));
+    assert_eq!(works.value_of_tubes(), 16_000);
+}
 
-    let [old, new] = [(); 2].map(|()| works.released_order());
-    works.guesses_only_for_older_callers(
-        &format!("production work-order complete {old} --good 1"),
-        "MATERIALS_NOT_ISSUED",
-    );
-    works.run(&format!("production work-order complete {new} --good 1 --missing-issues issue"));
-    [old, new].into_iter().for_each(|id| _ = works.run(&format!("production work-order issue {id}")));
-    works.guesses_only_for_older_callers(&format!("production work-order cancel {old}"), "MATERIALS_UNUSED");
-    works.run(&format!("production work-order cancel {new} --unused-materials return"));
-    assert_eq!(works.run("inventory on-hand WORKS --asset TUBE")["stock"][0]["on_hand"], 30 - 4 - 2);
+#[test]
+fn a_work_order_does_not_guess_what_happened_to_its_materials() {
+    let works = Works::start();
+    works.receive("TUBE", "--from 33 --price 3.00");
+    let order = works.released_order();
+    let complete = format!("production work-order complete {order} --good 1");
+    works.rejects(&complete, "MATERIALS_NOT_ISSUED");
+    works.run(&format!("{complete} --missing-issues issue"));
+    works.run(&format!("production work-order issue {order}"));
+    let cancel = format!("production work-order cancel {order}");
+    works.rejects(&cancel, "MATERIALS_UNUSED");
+    works.run(&format!("{cancel} --unused-materials return"));
+    let values = &works.run("inventory value WORKS --moving-average")["values"];
+    assert_eq!([&values[0]["closing_value"], &values[1]["closing_value"]], [2_400, 600], "8 tubes and a frame");
 }
 
 #[test]
@@ -110,7 +117,7 @@ fn a_late_price_reaches_the_receipt_of_its_supplier() {
     let receipt = works.receive("TUBE", "--from 33");
     works.run("inventory issue --location 20 --asset TUBE --quantity 10 --to 1001");
     let other = works.receive("TUBE", "--from 34 --price 14.00");
-    ctl_json(&works.dev, &format!("production purchase receive {purchase} --quantity 10 --price 11.00"));
+    works.run(&format!("production purchase receive {purchase} --quantity 10 --price 11.00"));
     works.run(&format!("inventory invoice {receipt} --price 12.00 --number INV-1"));
     assert_eq!(works.value_of_tubes(), 14_000);
     works.run(&format!("inventory invoice {other} --price 15.00 --number INV-2"));
@@ -136,7 +143,6 @@ fn a_distant_purchase_does_not_hide_a_shortage() {
     works.run("production item define --asset TUBE --reorder-point 20");
     let purchase = works.purchase("TUBE=50,due=2099-01-01,price=1.00");
     assert_eq!(works.run("inventory reorder WORKS")["stock"][0]["late_on_order"], 50);
-    assert_eq!(ctl_json(&works.dev, "inventory reorder WORKS")["stock"], serde_json::json!([]), "for an older caller");
     works.run(&format!("production purchase confirm {purchase} --due 2020-01-01"));
     assert_eq!(works.run("inventory reorder WORKS")["stock"], serde_json::json!([]));
 }

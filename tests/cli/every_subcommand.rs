@@ -160,6 +160,7 @@ fn prepare_lost_archive(dir: &Path, client: &str, raft: &str) {
         archive = {{ target = "empty-archive", scrub_seconds = 1 }}
         {NODE_SETTINGS}"#
     );
+    std::fs::create_dir(dir.join("empty-archive")).expect("a writable directory");
     std::fs::write(dir.join("lost.toml"), config).expect("a writable directory");
 }
 

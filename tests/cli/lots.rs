@@ -6,14 +6,36 @@ mod stubs;
 use std::process::Command;
 
 use counterfoil::client::api::command::Body;
-use counterfoil::client::{Client, ClientOptions, api, id_to_bytes, random_id};
+use counterfoil::client::{Client, ClientOptions, api, dates, id_to_bytes, random_id};
 use counterfoil::config::{Config, MemberConfig};
+use counterfoil::core::codec::Encode as _;
+use counterfoil::core::command::Proposal;
 use counterfoil::core::rules::LEVEL_NEWEST;
+use counterfoil::core::types::CommandId;
 use counterfoil::node::Node;
+use counterfoil::proto::convert;
 use serde_json::Value;
 
 use crate::cli::production::number;
 use crate::support::ports::{free_port, wait_until_released};
+
+const PIN: u32 = 2;
+const GLUE: u32 = 4;
+const BOX: u32 = 5;
+const TRAY: u32 = 6;
+
+fn item(asset_id: u32, source: api::Source) -> api::DefineItem {
+    api::DefineItem { asset_id, source: source.into(), currency_asset_id: 1, ..Default::default() }
+}
+
+fn material(component_id: u32, quantity: u64, lot: &str) -> api::Material {
+    api::Material { component_id, quantity, lot: lot.to_owned() }
+}
+
+/// Returns a disassembly in the form that names every lot.
+fn disassembly(product: api::Material, recovered: Vec<api::Material>) -> Body {
+    Body::Disassemble(api::Disassemble { location_id: 20, product: Some(product), recovered, options: None })
+}
 
 /// One node with a plant that makes lot-tracked boxes from 2 pins and 1 lot-tracked glue.
 struct Shop {
@@ -24,7 +46,12 @@ struct Shop {
 }
 
 impl Shop {
-    async fn start(level: u32) -> Self {
+    async fn start() -> Self {
+        Self::start_at(LEVEL_NEWEST).await
+    }
+
+    /// Starts a node that imitates an older version, to write history for an upgrade.
+    async fn start_at(level: u32) -> Self {
         let (directory, mut config) = (tempfile::tempdir().expect("a temporary directory"), Config::default());
         let [endpoint, raft_endpoint] = [(); 2].map(|()| format!("127.0.0.1:{}", free_port()));
         config.node.id = 1;
@@ -44,16 +71,15 @@ impl Shop {
             "account create --account-id 40",
             "production plant define --plant-id 1 --name WORKS --production 30 --scrap 30 --adjustment 30 --locations 20",
         ]);
-        for (id, item) in (2..).zip([
-            "PIN --source buy",
-            "PIN-B --source buy",
-            "GLUE --source buy --lot-tracked",
-            "BOX --source make --lot-tracked",
-            "TRAY --source make",
+        for (asset_id, (code, source, lot_tracked)) in (PIN..).zip([
+            ("PIN", api::Source::Buy, false),
+            ("PIN-B", api::Source::Buy, false),
+            ("GLUE", api::Source::Buy, true),
+            ("BOX", api::Source::Make, true),
+            ("TRAY", api::Source::Make, false),
         ]) {
-            let code = item.split(' ').next().expect("a code");
-            shop.json(&format!("asset create --asset-id {id} --code {code} --scale 0 --kind material"));
-            shop.json(&format!("production item define --currency USD --asset {item}"));
+            shop.json(&format!("asset create --asset-id {asset_id} --code {code} --scale 0 --kind material"));
+            shop.append(random_id(), Body::DefineItem(api::DefineItem { lot_tracked, ..item(asset_id, source) })).await;
         }
         shop.all(&[
             "production bom define --product BOX --line PIN=2 --line GLUE=1",
@@ -115,6 +141,26 @@ impl Shop {
         id
     }
 
+    /// Appends a command to the log as it is. The server would add fields that an old level does not have.
+    async fn append(&self, id: CommandId, body: Body) {
+        let wire = api::Command { id: id_to_bytes(id), linked: false, body: Some(body) };
+        let replica = self.node.replica();
+        let command = convert::command::command(&wire).expect("a valid command");
+        let proposal = Proposal::new(replica.principals().now(), vec![command]);
+        replica.propose(proposal.to_bytes().into()).expect("the node leads").await.expect("the proposal is applied");
+        let client = Client::new(&[&self.endpoint], ClientOptions::default()).expect("a valid endpoint");
+        let result = client.find_command_result(api::CommandScope::Production, 0, id).await.expect("a response");
+        assert_eq!(result.map(|result| result.rejection), Some(0), "{wire:?}");
+    }
+
+    /// Creates a work order with backflush, and completes units as an older version did. Returns the order's id.
+    async fn old_order(&self, options: &str, good: u64, lot: &str) -> u64 {
+        let work_order_id = self.order(&format!("{options} --backflush"), &["release"]);
+        let complete = api::CompleteWorkOrder { work_order_id, good, lot: lot.to_owned(), ..Default::default() };
+        self.append(random_id(), Body::CompleteWorkOrder(complete)).await;
+        work_order_id
+    }
+
     /// Submits many commands, and asserts that they succeed.
     async fn submit(&self, bodies: impl Iterator<Item = Body>) {
         let client = Client::new(&[&self.endpoint], ClientOptions::default()).expect("a valid endpoint");
@@ -144,24 +190,18 @@ const RECEIVE_GLUE: &str = "inventory receive --location 20 --from 33 --asset GL
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_receipt_never_changes_a_lots_date() {
-    for level in [2, 3] {
-        let shop = Shop::start(level).await;
-        shop.receive("GLUE", 10, "--lot G-1 --expires 2024-01-31");
-        shop.expect(
-            &format!("{RECEIVE_GLUE} 1 --lot G-1 --expires 2099-01-31"),
-            3,
-            &["LOT_EXPIRY_DIFFERS", "2024-01-31"],
-        );
-        shop.receive("GLUE", 1, "--lot G-1 --expires 2024-01-31");
-        shop.json("inventory expiry --asset GLUE --lot G-2 --day 2098-05-06");
-        shop.expect(&format!("{RECEIVE_GLUE} 1 --lot G-2 --expires 2099-01-31"), 3, &["expires", "2098-05-06"]);
-        assert_eq!(shop.stock(), ["GLUE,G-1,11,2024-01-31"]);
-    }
+    let shop = Shop::start().await;
+    shop.receive("GLUE", 10, "--lot G-1 --expires 2024-01-31");
+    shop.expect(&format!("{RECEIVE_GLUE} 1 --lot G-1 --expires 2099-01-31"), 3, &["LOT_EXPIRY_DIFFERS", "2024-01-31"]);
+    shop.receive("GLUE", 1, "--lot G-1 --expires 2024-01-31");
+    shop.json("inventory expiry --asset GLUE --lot G-2 --day 2098-05-06");
+    shop.expect(&format!("{RECEIVE_GLUE} 1 --lot G-2 --expires 2099-01-31"), 3, &["expires", "2098-05-06"]);
+    assert_eq!(shop.stock(), ["GLUE,G-1,11,2024-01-31"]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn every_output_excludes_blocked_lots_from_available() {
-    let shop = Shop::start(LEVEL_NEWEST).await;
+    let shop = Shop::start().await;
     shop.receive("GLUE", 5, "--lot NEW");
     shop.receive("GLUE", 10, "--lot OLD --expires 2024-01-31");
     let count = "inventory count --location 20 --asset GLUE --counted 8 --lot OLD --reason STOCKTAKE";
@@ -185,7 +225,7 @@ async fn every_output_excludes_blocked_lots_from_available() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_receipt_takes_a_price_or_the_cost_of_a_delivery() {
-    let shop = Shop::start(LEVEL_NEWEST).await;
+    let shop = Shop::start().await;
     shop.receive("PIN", 10, "--price 2.00");
     let delivery = shop.json("inventory issue --location 20 --asset PIN --quantity 10 --to 40");
     shop.receive("PIN", 1_000, "--price 4.20/1000");
@@ -197,7 +237,7 @@ async fn a_receipt_takes_a_price_or_the_cost_of_a_delivery() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_recall_reaches_finished_open_and_untracked_products() {
-    let shop = Shop::start(LEVEL_NEWEST).await;
+    let shop = Shop::start().await;
     shop.receive("PIN", 100, "");
     shop.receive("GLUE", 20, "--lot BAD");
     shop.order("--product BOX --quantity 2", &["release", "issue", "complete --good 2 --lot B-1"]);
@@ -228,7 +268,7 @@ async fn a_recall_reaches_finished_open_and_untracked_products() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_recall_reaches_parts_recovered_from_untracked_products() {
-    let shop = Shop::start(LEVEL_NEWEST).await;
+    let shop = Shop::start().await;
     let [bad, good, _] = ["BAD", "GOOD", "OTHER"].map(|lot| {
         shop.receive("GLUE", 5, &format!("--lot {lot}"));
         shop.order("--product TRAY --quantity 5 --backflush", &["release", "complete --good 5"])
@@ -249,7 +289,7 @@ async fn a_recall_reaches_parts_recovered_from_untracked_products() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_recall_follows_serial_numbers_and_any_number_of_movements() {
-    let shop = Shop::start(LEVEL_NEWEST).await;
+    let shop = Shop::start().await;
     shop.receive("PIN", 2_400, "");
     shop.receive("GLUE", 1_200, "--lot BAD");
     let work_order_id = shop.order("--product BOX --quantity 1200", &["release", "issue"]);
@@ -273,7 +313,7 @@ async fn a_recall_follows_serial_numbers_and_any_number_of_movements() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn disassembly_returns_what_was_built_in_and_no_more() {
-    let shop = Shop::start(LEVEL_NEWEST).await;
+    let shop = Shop::start().await;
     shop.json("production item describe PIN --substitute PIN-B");
     shop.receive("PIN-B", 20, "");
     shop.receive("GLUE", 10, "--lot G-1 --expires 2099-06-30");
@@ -308,7 +348,7 @@ async fn disassembly_returns_what_was_built_in_and_no_more() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn disassembly_asks_when_orders_or_lots_differ() {
-    let shop = Shop::start(LEVEL_NEWEST).await;
+    let shop = Shop::start().await;
     shop.receive("PIN", 14, "");
     shop.receive("GLUE", 2, "--lot G-1 --expires 2099-01-31");
     shop.receive("GLUE", 3, "--lot G-2 --expires 2099-02-28");
@@ -333,7 +373,7 @@ async fn disassembly_asks_when_orders_or_lots_differ() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn parts_of_blocked_goods_stay_blocked_until_released() {
-    let shop = Shop::start(LEVEL_NEWEST).await;
+    let shop = Shop::start().await;
     shop.receive("PIN", 8, "");
     shop.receive("GLUE", 4, "--lot G-1");
     shop.order("--product BOX --quantity 4 --backflush", &["release", "complete --good 4 --lot B-1"]);
@@ -357,7 +397,7 @@ async fn parts_of_blocked_goods_stay_blocked_until_released() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn parts_from_good_and_blocked_lots_cannot_all_return_to_the_good_lot() {
-    let shop = Shop::start(LEVEL_NEWEST).await;
+    let shop = Shop::start().await;
     shop.receive("PIN", 8, "");
     shop.receive("GLUE", 2, "--lot GOOD");
     shop.receive("GLUE", 2, "--lot BAD");
@@ -382,34 +422,23 @@ async fn parts_from_good_and_blocked_lots_cannot_all_return_to_the_good_lot() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn disassembly_takes_several_lots_that_contain_the_same_parts() {
-    for level in [2, 3, 4] {
-        let shop = Shop::start(level).await;
-        shop.receive("PIN", 18, "");
-        shop.receive("GLUE", 9, "--lot G-1");
-        for lot in 1..=3 {
-            let complete = format!("complete --good 3 --lot B-{lot}");
-            shop.order("--product BOX --quantity 3 --backflush", &["release", &complete]);
-        }
-        shop.expect(&format!("{DISASSEMBLE} 4 --recovered PIN=9"), 2, &["at most 8 PIN"]);
-        shop.all(&[&format!("{DISASSEMBLE} 4 --recovered PIN=8"), &format!("{DISASSEMBLE} 4")]);
-        assert_eq!(shop.stock(), ["PIN,,16", "GLUE,G-1,4", "BOX,B-3,1"]);
-        shop.receive("BOX", 1, "--lot BOUGHT");
-        shop.expect(&format!("{DISASSEMBLE} 2"), 2, &["--lot", "2 lots"]);
+    let shop = Shop::start().await;
+    shop.receive("PIN", 18, "");
+    shop.receive("GLUE", 9, "--lot G-1");
+    for lot in 1..=3 {
+        let complete = format!("complete --good 3 --lot B-{lot}");
+        shop.order("--product BOX --quantity 3 --backflush", &["release", &complete]);
     }
+    shop.expect(&format!("{DISASSEMBLE} 4 --recovered PIN=9"), 2, &["at most 8 PIN"]);
+    shop.all(&[&format!("{DISASSEMBLE} 4 --recovered PIN=8"), &format!("{DISASSEMBLE} 4")]);
+    assert_eq!(shop.stock(), ["PIN,,16", "GLUE,G-1,4", "BOX,B-3,1"]);
+    shop.receive("BOX", 1, "--lot BOUGHT");
+    shop.expect(&format!("{DISASSEMBLE} 2"), 2, &["--lot", "2 lots"]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
-async fn level_2_names_the_missing_level_and_its_commands_can_be_retried_after_an_upgrade() {
-    let shop = Shop::start(2).await;
-    for line in [
-        &format!("{RECEIVE_GLUE} 1 --price 2"),
-        &format!("{RECEIVE_GLUE} 1 --return-of 1"),
-        &format!("{DISASSEMBLE} 1 --release OK"),
-        "inventory revalue WORKS --item GLUE --by 1 --reason FREIGHT",
-        "inventory release --asset GLUE --lot G-7 --work-order 1 --reason OK",
-    ] {
-        shop.expect(line, 2, &["requires feature level 3"]);
-    }
+async fn commands_of_level_2_can_be_retried_after_an_upgrade() {
+    let shop = Shop::start_at(2).await;
     let order = "production purchase order --plant WORKS --location 20 --supplier 33 --number PO-1 --line";
     let purchase = number(&shop.json(&format!("{order} GLUE=2,due=2099-01-05"))["position"]["sequence"]);
     let lines = [
@@ -418,7 +447,19 @@ async fn level_2_names_the_missing_level_and_its_commands_can_be_retried_after_a
         "production item define --asset PIN --lot-minimum 5 --id a3",
         "production item describe PIN --set-supplier 33,price=2 --id a4",
     ];
-    shop.all(&lines);
+    // At that level, `ctl` set a lot's date with a separate command, and sent a receipt without its terms.
+    shop.json("inventory expiry --asset GLUE --lot G-7 --day 2099-01-31");
+    for line in &lines[..2] {
+        shop.json(&line.replace("--expires 2099-01-31", "").replace("--allow-excess", ""));
+    }
+    let rule = Some(api::lot_rule::Rule::Multiple(api::MultipleLot { minimum: 5, multiple: 1 }));
+    let define = api::DefineItem { lot_rule: Some(api::LotRule { rule }), ..item(PIN, api::Source::Buy) };
+    shop.append(CommandId(0xa3), Body::DefineItem(define)).await;
+    let prices = vec![api::PriceBreak { quantity: 0, unit_price: 200 }];
+    let suppliers = vec![api::Supplier { account_id: 33, prices, ..Default::default() }];
+    let describe =
+        api::DescribeItem { asset_id: PIN, suppliers: Some(api::Suppliers { suppliers }), ..Default::default() };
+    shop.append(CommandId(0xa4), Body::DescribeItem(Box::new(describe))).await;
     let shop = shop.upgrade().await;
     shop.json("production item define --asset PIN --lot-multiple 3 --cost 0.0042");
     shop.json("production item describe PIN --set-supplier 40,price=0.001");
@@ -431,8 +472,12 @@ async fn level_2_names_the_missing_level_and_its_commands_can_be_retried_after_a
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_change_to_an_item_can_be_retried_after_later_changes() {
-    let shop = Shop::start(LEVEL_NEWEST).await;
-    let new = &shop.json("production item get PIN")["item"];
+    let shop = Shop::start().await;
+    shop.all(&[
+        "asset create --code NUT --kind material",
+        "production item define --asset NUT --source buy --currency USD",
+    ]);
+    let new = &shop.json("production item get NUT")["item"];
     assert_eq!(["standard_cost", "lead_days", "safety_stock", "reorder_point"].map(|it| number(&new[it])), [0; 4]);
     let lines = [
         "production item define --asset PIN --lot-minimum 5 --key minimum",
@@ -453,23 +498,28 @@ async fn a_change_to_an_item_can_be_retried_after_later_changes() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
-async fn derived_lots_work_at_level_3_and_can_be_retried_after_an_upgrade() {
-    let shop = Shop::start(3).await;
+async fn derived_lots_of_level_3_can_be_retried_after_an_upgrade() {
+    let shop = Shop::start_at(3).await;
     shop.receive("PIN", 12, "");
     shop.receive("BOX", 1, "--lot OLD");
     shop.receive("GLUE", 6, "--lot G-1");
-    let order = shop.order("--product BOX --quantity 6 --backflush", &["release", "complete --good 4 --lot B-1"]);
-    let lines = [
-        format!("production work-order undo {order} --good 1 --key undo"),
-        format!("{DISASSEMBLE} 3 --lot B-1 --work-order {order} --key apart"),
-        format!("production work-order replan {order} --due 2099-01-08 --key due"),
-        format!("production work-order replan {order} --quantity 5 --key quantity"),
-    ];
-    let duplicates = |shop: &Shop| lines.each_ref().map(|line| shop.json(line)["duplicate"].clone());
-    assert_eq!(duplicates(&shop), [false; 4]);
-    assert_eq!(duplicates(&shop), [true; 4]);
+    let order = shop.old_order("--product BOX --quantity 6", 4, "B-1").await;
+    let [start_day, due_day] = ["2099-01-05", "2099-01-08"].map(|date| dates::parse(date).expect("a date"));
+    let replan =
+        |quantity| Body::ReplanWorkOrder(api::ReplanWorkOrder { work_order_id: order, quantity, start_day, due_day });
+    let undo = api::UndoCompletion { work_order_id: order, good: 1, lot: "B-1".to_owned(), ..Default::default() };
+    let apart = disassembly(material(BOX, 3, "B-1"), vec![material(PIN, 6, ""), material(GLUE, 3, "G-1")]);
+    for (id, body) in (0xa1..).zip([Body::UndoCompletion(undo), apart, replan(6), replan(5)]) {
+        shop.append(CommandId(id), body).await;
+    }
     let shop = shop.upgrade().await;
-    assert_eq!(duplicates(&shop), [true; 4]);
+    let lines = [
+        format!("production work-order undo {order} --good 1 --id a1"),
+        format!("{DISASSEMBLE} 3 --lot B-1 --work-order {order} --id a2"),
+        format!("production work-order replan {order} --due 2099-01-08 --id a3"),
+        format!("production work-order replan {order} --quantity 5 --id a4"),
+    ];
+    assert_eq!(lines.each_ref().map(|line| shop.json(line)["duplicate"].clone()), [true; 4]);
     shop.expect(&format!("{} --lot OLD", lines[0]), 3, &["ID_REUSED"]);
     shop.expect(&format!("{} --recovered PIN=1", lines[1]), 3, &["ID_REUSED"]);
     assert_eq!(shop.stock(), ["PIN,,10", "GLUE,G-1,5", "BOX,OLD,1"]);

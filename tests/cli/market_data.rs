@@ -67,6 +67,9 @@ fn market_data_streams_survive_the_loss_of_their_node() {
         watcher.until("187.02");
     }
     assert_eq!(trades.until("187.02"), [""; 0], "no trade is printed twice");
+    let first = &dev.ctl(&["trade", "list", "--market", "AAPL/USD"])["trades"][0]["trade_id"];
+    dev.ctl(&["trade", "cancel", &first.to_string()]);
+    trades.until("cancelled");
     drop([book, statistics, candles, trades]);
 
     let (code, _, error) = dev.run(&["ctl", "market", "bands", "AAPL/USD", "--dynamic", "200%"]);

@@ -28,6 +28,6 @@ mod replay;
 mod replenishment;
 mod returns;
 mod services;
-mod strict_settings;
+mod tenants;
 mod user_input;
 mod venue;

@@ -113,3 +113,14 @@ fn get_and_show_are_synonyms() {
     }
     assert!(count > 10, "found only {count} subcommands");
 }
+
+#[test]
+fn the_help_of_ctl_mentions_no_level() {
+    let program = Cli::command();
+    for (path, command) in commands("", program.find_subcommand("ctl").expect("ctl")) {
+        let help = command.clone().render_long_help().to_string().split_whitespace().collect::<Vec<_>>().join(" ");
+        let is_about_upgrades = path.starts_with(" ctl cluster");
+        assert!(!help.contains("API level") && !help.contains("--api-level"), "{path}: {help}");
+        assert!(is_about_upgrades || !help.contains("feature level"), "{path}: {help}");
+    }
+}

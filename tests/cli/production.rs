@@ -141,7 +141,7 @@ fn returned_material_keeps_its_lot(dev: &Dev) {
     ctl_json(dev, &of(""));
     let lots = ctl_json(dev, "inventory lots --asset WHEEL --location 20");
     assert_eq!(number(&lots["lots"][0]["quantity"]), 5, "{lots}");
-    ctl_json(dev, &format!("production work-order complete {id} --good 1"));
+    ctl_json(dev, &format!("production work-order complete {id} --good 1 --missing-issues skip"));
     let state = ctl_json(dev, "production state WORKS");
     let short = state["shortages"].as_array().expect("a list").iter().filter(|it| it["work_order_id"] == id).count();
     assert_eq!(short, 0, "a completed work order has no shortages: {state:#}");

@@ -71,7 +71,7 @@ async fn generated_stubs_read_the_figures_that_ctl_prints() {
 }
 
 #[tokio::test]
-async fn the_released_functions_of_the_rust_client_format_the_figures() {
+async fn the_rust_client_formats_the_figures() {
     let directory = tempfile::tempdir().expect("a temporary directory");
     let dev = start(&directory);
     let client = Client::new(&Vec::from_iter(dev.endpoints()), ClientOptions::default()).expect("a client");
@@ -79,11 +79,4 @@ async fn the_released_functions_of_the_rust_client_format_the_figures() {
     let result = client.execute(overdraft()).await.expect("a result");
     let body = overdraft().body.expect("a body");
     assert_eq!(rejections::details(&client, &mut names, &body, &result).await.as_deref(), Some(PRINTED));
-    assert_eq!(rejections::numbers(&client, &mut names, &body, result.rejection()).await.as_deref(), Some(PRINTED));
-
-    let client = Client::new(&Vec::from_iter(dev.endpoints()), ClientOptions::default()).expect("a client");
-    let mut session = client.session(Default::default());
-    session.sender.send(vec![overdraft()]).await.expect("the session is open");
-    session.receiver.next().await.expect("a response");
-    assert_eq!(rejections::numbers(&client, &mut names, &body, result.rejection()).await.as_deref(), Some(PRINTED));
 }

@@ -50,14 +50,15 @@ fn plans_respect_multiples_expiry_dates_and_depots() {
     plans_and_lists_order_the_same_quantity(&dev);
     a_lot_counts_until_it_expires(&dev);
     a_delivery_consumes_the_order_of_a_depot(&dev);
-    a_new_policy_reports_the_settings_that_it_resets(&dev);
+    a_new_policy_keeps_the_settings_that_it_omits(&dev);
     dev.stop();
 }
 
-fn a_new_policy_reports_the_settings_that_it_resets(dev: &Dev) {
-    let output = text(dev, "inventory keep WORKS --item PIN --minimum 100 --maximum 400");
-    assert!(output.contains("--safety-stock was omitted") && output.ends_with("it was 200"), "{output}");
-    assert_eq!(output.matches("was omitted").count(), 1, "{output}");
+fn a_new_policy_keeps_the_settings_that_it_omits(dev: &Dev) {
+    run(dev, &["inventory keep WORKS --item PIN --minimum 100 --maximum 400"]);
+    assert!(rows(dev, "inventory policies WORKS")[0].starts_with("PIN,all,200,100,400,"));
+    run(dev, &["inventory keep WORKS --item PIN --safety-stock 0"]);
+    assert!(rows(dev, "inventory policies WORKS")[0].starts_with("PIN,all,,100,400,"));
 }
 
 fn plans_and_lists_order_the_same_quantity(dev: &Dev) {

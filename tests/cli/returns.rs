@@ -108,7 +108,7 @@ fn a_return_takes_the_purchases_lot(admin: User, user: User, id: u32) {
     let give = format!("production purchase return {purchase} --reason BAD --quantity");
     user.expect(2, &format!("{give} 1 --lot OTHER"), "its lots: MINE (6)");
     user.expect(3, &format!("{give} 7"), "RETURN_ABOVE_RECEIVED");
-    let first = format!("{give} 2 --replace --key first-{id}");
+    let first = format!("{give} 2 --replace --key ann/first-{id}");
     user.json(&first);
     assert_eq!(admin.lots(&item), "OTHER=10 MINE=4");
 
@@ -119,7 +119,7 @@ fn a_return_takes_the_purchases_lot(admin: User, user: User, id: u32) {
         format!("lot SECOND, required 3 {item}, available 1 {item}. If the goods were moved, move them back");
     user.expect(3, &format!("{give} 3 --lot SECOND"), &expected);
 
-    let all = format!("{give} 4 --lot MINE --key all-{id}");
+    let all = format!("{give} 4 --lot MINE --key ann/all-{id}");
     user.json(&all);
     admin.json(&format!("production purchase close {purchase}"));
     for retry in [first, all] {
@@ -142,7 +142,7 @@ fn an_undo_takes_the_orders_lot(admin: User, user: User, id: u32) {
     admin.json(&format!("production work-order complete {order} --good 5"));
     let undo = format!("production work-order undo {order} --good");
     user.expect(2, &format!("{undo} 5 --lot OLD"), &format!("lot OLD did not come from work order {order}"));
-    let first = format!("{undo} 5 --key undo-{id}");
+    let first = format!("{undo} 5 --key ann/undo-{id}");
     user.json(&first);
     assert_eq!(admin.lots(&item), "OLD=5");
 

@@ -106,6 +106,7 @@ fn a_key_file_is_created_private_and_a_readable_one_is_reported() {
     let file = File::create(&key).expect("a file");
     file.set_permissions(Permissions::from_mode(0o644)).expect("a mode");
     assert!(counterfoil().args(["backup", "key"]).stdout(file).status().expect("it runs").success());
+    std::fs::create_dir(dir.path().join("backups")).expect("a directory");
     let warnings = || {
         let target = format!("--set=backup.target={}", dir.path().join("backups").display());
         let arguments = ["config", "check", &target, &format!("--set=backup.key_file={}", key.display())];
@@ -201,23 +202,6 @@ fn tools_do_not_write_to_another_cluster() {
     let (code, report, _) = dev.run(&["ctl", "cluster", "readiness"]);
     let subjects: Vec<_> = report.lines().filter_map(|line| Some(line.split_once(": ")?.0)).collect();
     assert!(code == 1 && ["members", "tls", "access", "backups"].iter().all(|it| subjects.contains(it)), "{report}");
-}
-
-#[test]
-fn a_currency_typed_on_a_terminal_requires_its_scale() {
-    let dir = tempfile::tempdir().expect("a temporary directory");
-    let dev = Dev::start_with(dir.path(), free_ports(), &["--nodes", "1", "--bare"]);
-    let endpoint = dev.endpoints().next().expect("a node");
-    let on_terminal = |options: &[&str]| {
-        // Opening this device creates a pseudoterminal.
-        let terminal = File::options().read(true).write(true).open("/dev/ptmx").expect("a terminal");
-        let mut command = Command::new(env!("CARGO_BIN_EXE_counterfoil"));
-        command.args(["ctl", "--endpoint", endpoint, "asset", "create", "--code", "EUR", "--kind", "currency"]);
-        command.args(options).stdin(terminal.try_clone().expect("a descriptor")).stdout(terminal);
-        command.output().expect("the binary runs").status.code()
-    };
-    assert_eq!(on_terminal(&[]), Some(2));
-    assert_eq!(on_terminal(&["--scale", "2"]), Some(0));
 }
 
 #[test]

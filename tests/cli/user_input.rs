@@ -36,10 +36,10 @@ fn user_input_is_parsed_or_fails_with_a_clear_error() {
     expiry_accepts_common_time_formats(&dev);
     errors_name_the_option(&dev);
     replace_can_change_only_the_price(&dev);
-    currency_without_a_scale_prints_a_warning(&dev);
+    a_currency_requires_a_scale(&dev);
     events_have_names_and_decimals(&dev);
     an_unsupported_output_format_fails_before_the_command_is_sent(&dev);
-    a_token_is_revoked_under_either_subcommand_name(&dev);
+    a_token_is_revoked_by_its_id(&dev);
     watch_ends_even_if_its_filter_matches_nothing(&dev);
     a_statement_shows_a_reversal_between_its_balances(&dev);
     long_lists_are_paginated(&dev, dir.path());
@@ -193,14 +193,13 @@ fn replace_can_change_only_the_price(dev: &Dev) {
     assert!(ctl_error(dev, 2, replace).contains("--limit"));
 }
 
-fn currency_without_a_scale_prints_a_warning(dev: &Dev) {
-    let create = "ctl asset create --kind currency --asset-id";
-    for (rest, warns) in
-        [("80 --code JPY", true), ("81 --code KRW --scale 0", false), ("82 --code EUR --scale 2", false)]
-    {
-        let line = format!("{create} {rest}");
-        let (code, _, error) = dev.run(&line.split_whitespace().collect::<Vec<_>>());
-        assert_eq!((code, error.contains("--scale")), (0, warns), "{rest}: {error}");
+fn a_currency_requires_a_scale(dev: &Dev) {
+    for options in ["--code CHF", "--code BTC", "--code EUR --scale 0"] {
+        let error = ctl_error(dev, 1, &format!("asset create --kind currency {options}"));
+        assert!(error.contains("--scale") && error.contains("such as 2 for cents"), "{options}: {error}");
+    }
+    for options in ["--code CHF --kind currency --scale 2", "--code JPY --kind currency", "--code A --kind security"] {
+        ctl_json(dev, &format!("asset create {options}"));
     }
 }
 
@@ -245,6 +244,8 @@ fn long_lists_are_paginated(dev: &Dev, dir: &Path) {
     let table = prints(dev, "inventory on-hand WORKS --limit 0");
     let rows = table.lines().filter(|line| line.starts_with(" PART-")).count();
     assert_eq!((rows, table.matches("on hand").count()), (PARTS, 1));
+    assert_eq!(prints(dev, "inventory on-hand WORKS").matches("PART-").count(), 100);
+    assert_eq!(prints(dev, "--output csv inventory on-hand WORKS").matches("PART-").count(), PARTS);
     let all = ctl_json(dev, &format!("balance list --account {location}"));
     assert_eq!(all["balances"].as_array().map(Vec::len), Some(PARTS), "without a limit, all balances are listed");
     let first = ctl_json(dev, &format!("balance list --account {location} --limit 3"));
@@ -263,13 +264,11 @@ fn an_unsupported_output_format_fails_before_the_command_is_sent(dev: &Dev) {
     assert_eq!(balances(), before);
 }
 
-fn a_token_is_revoked_under_either_subcommand_name(dev: &Dev) {
+fn a_token_is_revoked_by_its_id(dev: &Dev) {
     let tokens = || ctl_json(dev, "access list")["principals"][0]["tokens"].as_array().expect("a list").clone();
     prints(dev, "access grant ann trader --account 1001");
-    for subcommand in ["revoke-token", "end-token"] {
-        prints(dev, "access token ann");
-        let id = tokens()[0]["token_id"].as_str().expect("an id").to_owned();
-        prints(dev, &format!("access {subcommand} {id}"));
-        assert!(tokens().is_empty(), "{subcommand}");
-    }
+    prints(dev, "access token ann");
+    let id = tokens()[0]["token_id"].as_str().expect("an id").to_owned();
+    prints(dev, &format!("access revoke-token {id}"));
+    assert!(tokens().is_empty());
 }

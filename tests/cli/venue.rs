@@ -1,15 +1,10 @@
 //! Market administration, trading hours, trade capture and positions through `ctl`.
 
-use std::process::Command;
-
 use counterfoil::client::{Client, ClientOptions};
-use counterfoil::config::{Config, MemberConfig};
-use counterfoil::node::Node;
 use counterfoil::proto::v1::{self as pb, command::Body, command_service_client::CommandServiceClient};
 use jiff::{Timestamp, ToSpan as _, tz::TimeZone};
 
 use crate::support::dev::{Dev, free_ports};
-use crate::support::ports::free_port;
 
 const EVERY_DAY: &str = "--days mon,tue,wed,thu,fri,sat,sun";
 
@@ -200,7 +195,7 @@ fn hours_take_effect_at_once_and_the_stored_calendar_is_edited() {
     hours(0, &format!("--until {}", day(3_000)), &[]);
     venue.check(0, "market get AAPL/USD", &[&format!("scheduled through {} 17:00", day(3_000))]);
     for time in ["17:00", "00:00"] {
-        hours(0, &format!("--open {time} --close {time} {EVERY_DAY}"), &[]);
+        hours(0, &format!("--open {time} --close {time} {EVERY_DAY} --reset-omitted"), &[]);
         venue.check(0, "market list", &["continuous"]);
         venue.place("--account 1001 --side buy --quantity 1 --limit 1 --tif day");
     }
@@ -250,35 +245,6 @@ async fn generated_stubs_set_and_edit_a_calendar_like_ctl() {
     assert!(futures::future::join_all(concurrent).await.iter().all(|result| result.rejection == 0));
     assert_eq!(venue.execute("set", set).await, pb::CommandResult { duplicate: true, ..first });
     assert_equal("AUCTION");
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
-async fn hours_become_a_plain_schedule_at_feature_level_2() {
-    let (directory, mut config) = (tempfile::tempdir().expect("a temporary directory"), Config::default());
-    let [endpoint, raft_endpoint] = [(); 2].map(|()| format!("127.0.0.1:{}", free_port()));
-    config.node.id = 1;
-    config.node.data_dir = directory.path().to_owned();
-    config.node.client_listen = endpoint.parse().expect("an address");
-    config.node.raft_listen = raft_endpoint.parse().expect("an address");
-    config.cluster.name = "test".to_owned();
-    config.cluster.members = vec![MemberConfig { id: 1, client_endpoint: endpoint.clone(), raft_endpoint }];
-    config.raft.level_known = 2;
-    let _node = Node::start(config).await.expect("the node starts");
-    let client = Client::new(&[&endpoint], ClientOptions::default()).expect("a valid endpoint");
-    let ctl = |line: &str| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_counterfoil"));
-        let output = command.args(["ctl", "--endpoint", &endpoint]).args(line.split(' ')).output().expect("ctl runs");
-        String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned()
-    };
-    counterfoil_devcluster::demo::fill_exchange(&client).await.expect("the demo data loads");
-    let set = format!("market hours AAPL/USD --open 18:00 --close 17:00 {EVERY_DAY} --holiday 2020-01-06 --id 1f");
-    let printed = ctl(&set);
-    assert!(printed.contains("2020-01-06 is in the past"), "{printed}");
-    assert!(printed.contains("AAPL/USD is continuous until"), "{printed}");
-    assert!(ctl("market hours AAPL/USD").contains(&format!("{} 18:00:00.000 UTC", day(2))));
-    assert!(ctl(&set).contains("duplicate request"));
-    let with_break = ctl("market hours AAPL/USD --open 09:00 --close 17:00 --break 12:00-13:00");
-    assert!(with_break.contains("requires feature level 3"), "{with_break}");
 }
 
 #[test]
@@ -383,8 +349,8 @@ fn a_market_has_fine_prices_fees_per_unit_and_self_trade_groups() {
     );
     venue.check(0, "fee-tier list", &["MM PENNY 0% 0% -0.002 0.003"]);
     venue.check_events(&["tick 0.0001 USD", "price 0.4321 USD, quantity 400 AMZN, taker side BUY"]);
-    venue.check(1, "--output json book PENNY", &["--fine-prices"]);
-    assert_eq!(venue.number("--fine-prices book PENNY", "/asks/0/price"), 4_321);
+    assert_eq!(venue.number("book PENNY", "/asks/0/price"), 4_321);
+    assert_eq!(venue.number("market list", "/markets/2/price_decimals"), 2);
 }
 
 #[test]
@@ -407,17 +373,24 @@ fn the_minimum_fee_is_refunded_with_the_last_fill() {
 }
 
 #[test]
-fn omitted_market_settings_are_reported_with_their_old_values() {
+fn new_hours_keep_the_omitted_settings_and_can_be_retried() {
     let venue = Venue::start();
-    let date = day(9);
-    let hours = "market hours AAPL/USD --open 09:00 --close 17:00";
-    venue.check(0, &format!("{hours} --zone Asia/Tokyo --closing-auction 5m --holiday {date}"), &[]);
-    let warnings = ["--zone was omitted", "it was Asia/Tokyo", &format!("it was {date}")];
-    let output = venue.check(0, &format!("{hours} --closing-auction 2m"), &warnings);
-    assert_eq!(output.matches("was omitted").count(), 2, "{output}");
+    let (holiday, half, extra, last) = (day(9), day(10), day(11), day(90));
+    let settings = format!(
+        "--zone Asia/Tokyo --break 12:00-13:00 --opening-auction 10m --closing-auction 5m {EVERY_DAY} --holiday {holiday} \
+         --early-close {half}=11:00 --session {extra}=18:00-19:00 --until {last}"
+    );
+    venue.check(0, &format!("market hours AAPL/USD --open 09:00 --close 17:00 {settings}"), &[]);
+    let mut expected = venue.market("AAPL/USD")["calendar"].clone();
+    expected["periods"][0]["open_minute"] = (8 * 60).into();
+    let earlier = "market hours AAPL/USD --open 08:00 --close 17:00 --key earlier";
+    venue.check(0, earlier, &[]);
+    assert_eq!(venue.market("AAPL/USD")["calendar"], expected);
 
-    venue.check(0, "market auction-rules AAPL/USD --extension 2m", &[]);
-    venue.check(0, "market auction-rules AAPL/USD --extensions 2", &["--extension was omitted", "it was 120"]);
+    venue.check(0, "market hours AAPL/USD --open 09:00 --close 17:00 --reset-omitted", &[]);
+    venue.check(0, earlier, &["duplicate request"]);
+    let shown = venue.check(0, "market hours AAPL/USD", &["Mon Tue Wed Thu Fri 09:00-17:00 UTC"]);
+    assert!(!shown.contains("holidays"), "{shown}");
 }
 
 #[test]

@@ -1,9 +1,8 @@
 //! A disassembly returns no more to a lot than that lot supplied, and operations recognise their retries.
 
-use counterfoil::client::api;
-use counterfoil::core::rules::LEVEL_NEWEST;
+use counterfoil::client::random_id;
 
-use super::{DISASSEMBLE, Shop};
+use super::{BOX, DISASSEMBLE, GLUE, Shop, TRAY, disassembly, material};
 use crate::cli::production::number;
 
 /// Makes boxes of one lot, and returns the work order's id.
@@ -15,20 +14,30 @@ fn build(shop: &Shop, quantity: u64, lot: &str) -> u64 {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn an_order_accounts_only_for_the_products_that_it_made() {
-    let shop = Shop::start(3).await;
+    let shop = Shop::start().await;
     shop.receive("GLUE", 4, "--lot BAD");
     build(&shop, 4, "B-1");
-    shop.receive("GLUE", 3, "--lot GOOD");
+    shop.receive("GLUE", 2, "--lot GOOD");
     let order = build(&shop, 2, "B-1");
-    build(&shop, 1, "B-2");
-    shop.json("inventory quarantine --asset GLUE --lot BAD --reason CRACKS");
     shop.expect(&format!("{DISASSEMBLE} 5 --work-order {order}"), 2, &["exceeds what the selected orders made"]);
     // A part's lot identifies the order too.
     shop.json(&format!("{DISASSEMBLE} 1 --recovered GLUE=1,lot=GOOD"));
-    let above_stock = format!("{DISASSEMBLE} 9 --lot B-1 --recovered PIN=1");
-    shop.expect(&above_stock, 3, &[]);
+    shop.expect(&format!("production work-order undo {order} --good 2"), 2, &["the rest was disassembled"]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 1)]
+async fn a_disassembly_of_level_3_counts_against_its_order() {
+    let shop = Shop::start_at(3).await;
+    shop.receive("PIN", 14, "");
+    shop.receive("GLUE", 4, "--lot BAD");
+    shop.old_order("--product BOX --quantity 4", 4, "B-1").await;
+    shop.receive("GLUE", 3, "--lot GOOD");
+    let order = shop.old_order("--product BOX --quantity 2", 2, "B-1").await;
+    shop.old_order("--product BOX --quantity 1", 1, "B-2").await;
+    shop.json("inventory quarantine --asset GLUE --lot BAD --reason CRACKS");
+    shop.append(random_id(), disassembly(material(BOX, 1, "B-1"), vec![material(GLUE, 1, "GOOD")])).await;
     let shop = shop.upgrade().await;
-    shop.expect(&above_stock, 3, &[]);
+    shop.expect(&format!("{DISASSEMBLE} 9 --lot B-1 --recovered PIN=1"), 3, &[]);
     // The disassembly at level 3 recorded no draw, but it counts.
     shop.expect(&format!("production work-order undo {order} --good 2"), 2, &["the rest was disassembled"]);
     shop.expect(&format!("production work-order return {order} --material GLUE=2"), 3, &["RETURN_ABOVE_ISSUED"]);
@@ -40,7 +49,7 @@ async fn an_order_accounts_only_for_the_products_that_it_made() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn the_orders_of_every_plant_count() {
-    let shop = Shop::start(LEVEL_NEWEST).await;
+    let shop = Shop::start().await;
     shop.all(&[
         "account create --account-id 21",
         "account create --account-id 31 --issuer",
@@ -66,7 +75,7 @@ async fn the_orders_of_every_plant_count() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn only_the_lot_that_expires_first_takes_the_parts_of_other_lots() {
-    let shop = Shop::start(LEVEL_NEWEST).await;
+    let shop = Shop::start().await;
     shop.receive("GLUE", 3, "--lot SOON --expires 2099-01-31");
     shop.receive("GLUE", 9, "--lot FRESH --expires 2099-12-31");
     build(&shop, 4, "B-1");
@@ -78,7 +87,7 @@ async fn only_the_lot_that_expires_first_takes_the_parts_of_other_lots() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_subassembly_in_a_new_lot_keeps_the_terms_of_its_parts() {
-    let shop = Shop::start(LEVEL_NEWEST).await;
+    let shop = Shop::start().await;
     shop.all(&[
         "asset create --asset-id 9 --code KIT --scale 0 --kind material",
         "production item define --currency USD --asset KIT --source make",
@@ -98,7 +107,7 @@ async fn a_subassembly_in_a_new_lot_keeps_the_terms_of_its_parts() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_retry_matches_an_explicit_or_rejected_first_attempt() {
-    let shop = Shop::start(LEVEL_NEWEST).await;
+    let shop = Shop::start().await;
     shop.receive("GLUE", 5, "--lot G-1");
     let order = build(&shop, 5, "B-1");
     // Older clients derived these values themselves.
@@ -117,7 +126,7 @@ async fn a_retry_matches_an_explicit_or_rejected_first_attempt() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_part_lot_identifies_the_order_of_listed_parts() {
-    let shop = Shop::start(LEVEL_NEWEST).await;
+    let shop = Shop::start().await;
     shop.receive("GLUE", 5, "--lot A --expires 2099-01-31");
     shop.receive("GLUE", 5, "--lot B --expires 2099-12-31");
     build(&shop, 5, "B-1");
@@ -142,7 +151,7 @@ async fn a_part_lot_identifies_the_order_of_listed_parts() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn recovered_parts_cannot_be_returned() {
-    let shop = Shop::start(LEVEL_NEWEST).await;
+    let shop = Shop::start().await;
     shop.receive("PIN", 20, "");
     shop.receive("GLUE", 5, "--lot A --expires 2099-01-31");
     shop.receive("GLUE", 5, "--lot B --expires 2099-12-31");
@@ -163,7 +172,7 @@ async fn recovered_parts_cannot_be_returned() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_product_is_either_disassembled_or_undone() {
-    let shop = Shop::start(LEVEL_NEWEST).await;
+    let shop = Shop::start().await;
     shop.receive("PIN", 12, "");
     shop.receive("GLUE", 12, "--lot A");
     for (product, complete) in [("BOX", "complete --good 3 --lot B-1"), ("TRAY", "complete --good 3")] {
@@ -180,25 +189,24 @@ async fn a_product_is_either_disassembled_or_undone() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn a_disassembly_without_parts_limits_an_undo() {
-    let disassemble = |component_id| {
-        let product = Some(api::Material { component_id, quantity: 1, lot: String::new() });
-        api::command::Body::Disassemble(api::Disassemble { location_id: 20, product, ..Default::default() })
-    };
-    let box_and_tray = [5, 6];
-    let shop = Shop::start(3).await;
+    let disassemblies = || [BOX, TRAY].into_iter().map(|product| disassembly(material(product, 1, ""), Vec::new()));
+    let shop = Shop::start_at(3).await;
     shop.receive("GLUE", 6, "--lot A");
-    let boxes = build(&shop, 3, "B-1");
-    let trays = shop.order("--product TRAY --quantity 3 --backflush", &["release", "complete --good 3"]);
-    shop.submit(box_and_tray.into_iter().map(disassemble)).await;
+    shop.receive("PIN", 6, "");
+    let boxes = shop.old_order("--product BOX --quantity 3", 3, "B-1").await;
+    let trays = shop.old_order("--product TRAY --quantity 3", 3, "").await;
+    for body in disassemblies() {
+        shop.append(random_id(), body).await;
+    }
     let shop = shop.upgrade().await;
-    shop.submit(box_and_tray.into_iter().map(disassemble)).await;
+    shop.submit(disassemblies()).await;
     shop.expect(&format!("production work-order undo {boxes} --good 2"), 2, &["has 1 BOX left"]);
     shop.expect(&format!("production work-order undo {trays} --good 2"), 2, &["has 1 TRAY left"]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 1)]
 async fn bought_products_can_be_disassembled_after_made_ones_were_shipped() {
-    let shop = Shop::start(LEVEL_NEWEST).await;
+    let shop = Shop::start().await;
     shop.all(&[
         "asset create --asset-id 9 --code KIT --scale 0 --kind material",
         "production item define --currency USD --asset KIT --source make",

@@ -1,19 +1,15 @@
 //! A program with only tonic's generated stubs gets the same results as `ctl`.
 
-use counterfoil::core::rules::LEVEL_NEWEST;
 use counterfoil::proto::v1 as pb;
 use pb::command_service_client::CommandServiceClient;
 use pb::operation_service_client::OperationServiceClient;
 use tonic::transport::Channel;
 
-use super::{DISASSEMBLE, Shop};
-
-const GLUE: u32 = 4;
-const BOX: u32 = 5;
+use super::{BOX, DISASSEMBLE, GLUE, Shop};
 
 /// Starts a shop that has made the lot B-1 from dated glue, and B-2 from other glue.
 async fn shop() -> Shop {
-    let shop = Shop::start(LEVEL_NEWEST).await;
+    let shop = Shop::start().await;
     shop.receive("PIN", 12, "");
     shop.receive("GLUE", 4, "--lot G-1 --expires 2099-06-30");
     shop.receive("GLUE", 2, "--lot G-2");

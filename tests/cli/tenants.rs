@@ -1,4 +1,4 @@
-//! `ctl` on a cluster with the strict settings that `config check` recommends.
+//! Imports by principals whose roles cover only a part of the ledger.
 
 use std::process::Output;
 
@@ -6,29 +6,19 @@ use serde_json::Value;
 
 use crate::support::dev::{Dev, free_ports};
 
-const STRICT: [(&str, &str); 2] =
-    [("COUNTERFOIL_SERVER_STRICT_COMMAND_IDS", "true"), ("COUNTERFOIL_SERVER_STRICT_CURRENCIES", "true")];
-
 /// An empty secure cluster of one node.
 struct Firm {
     dev: Dev,
     dir: tempfile::TempDir,
-    port: u16,
 }
 
 impl Firm {
-    fn start(environment: &[(&str, &str)]) -> Self {
-        Self::start_in(tempfile::tempdir().expect("a temporary directory"), free_ports(), environment)
-    }
-
-    fn start_in(dir: tempfile::TempDir, port: u16, environment: &[(&str, &str)]) -> Self {
-        let arguments = ["--secure", "--bare", "--nodes", "1"];
-        Self { dev: Dev::start_with_environment(&dir.path().join("dev"), port, &arguments, environment), dir, port }
-    }
-
-    fn restart(mut self, environment: &[(&str, &str)]) -> Self {
-        self.dev.stop();
-        Self::start_in(self.dir, self.port, environment)
+    fn start() -> Self {
+        let dir = tempfile::tempdir().expect("a temporary directory");
+        Self {
+            dev: Dev::start_with(&dir.path().join("dev"), free_ports(), &["--secure", "--bare", "--nodes", "1"]),
+            dir,
+        }
     }
 
     /// Runs `ctl` with a token, or as the administrator if the token is empty.
@@ -68,7 +58,7 @@ impl Firm {
 
 #[test]
 fn tenants_import_books_with_the_same_label_and_ids() {
-    let firm = Firm::start(&STRICT);
+    let firm = Firm::start();
     firm.ctl("", "asset create --code USD --kind currency --scale 2");
     let bookkeeper = |name, tenant| {
         firm.principal(name, &[&format!("operator --prefix {tenant}:"), &format!("trader --prefix {tenant}:")])
@@ -77,7 +67,9 @@ fn tenants_import_books_with_the_same_label_and_ids() {
         let row = |(amount, id)| format!("{id},2026-01-05,{tenant}:cash,{tenant}:capital,{amount}\n");
         let rows: String = amounts.iter().zip(1..).map(row).collect();
         firm.write("journal.csv", &format!("Id,Date,Debit account,Credit account,Amount\n{rows}"));
-        let options = format!("--currency USD --transactions journal.csv --issuer {tenant}:cash");
+        let options = format!(
+            "--currency USD --transactions journal.csv --type {tenant}:cash=asset --type {tenant}:capital=equity"
+        );
         let summary = firm.json(token, &format!("books import {options}"));
         ["transactions_imported", "transactions_imported_earlier"].map(|key| summary[key].as_u64().expect("a count"))
     };
@@ -94,35 +86,19 @@ fn tenants_import_books_with_the_same_label_and_ids() {
 #[test]
 fn a_planner_of_one_plant_imports_stock_and_recognises_every_earlier_import() {
     const IMPORT: &str = "production import --plant WORKS --stock";
-    let firm = Firm::start(&[]);
+    let firm = Firm::start();
     firm.write("january.csv", "Item,Quantity\nGLUE,10\n");
     firm.write("february.csv", "Item,Quantity\nGLUE,7\n");
     firm.ctl("", &format!("{IMPORT} january.csv"));
     let ann = firm.principal("ann", &["planner --plant WORKS"]);
-    let on_hand_after = |firm: &Firm, token: &str, file: &str| {
+    let on_hand_after = |token: &str, file: &str| {
         firm.ctl(token, &format!("{IMPORT} {file}"));
         firm.json("", "inventory on-hand WORKS --asset GLUE")["stock"][0]["on_hand"].clone()
     };
 
-    let firm = firm.restart(&STRICT);
-    assert_eq!(on_hand_after(&firm, &ann, "february.csv"), 7);
-    assert_eq!(on_hand_after(&firm, &ann, "january.csv"), 7, "the administrator has imported it");
+    assert_eq!(on_hand_after(&ann, "february.csv"), 7);
+    assert_eq!(on_hand_after(&ann, "january.csv"), 7, "the administrator has imported it");
     firm.write("march.csv", "Item,Quantity\nGLUE,4\n");
-    assert_eq!(on_hand_after(&firm, &ann, "march.csv"), 4);
-
-    let firm = firm.restart(&[]);
-    assert_eq!(on_hand_after(&firm, "", "february.csv"), 4, "the planner has imported it");
-}
-
-#[test]
-fn a_script_cannot_create_a_currency_without_cents() {
-    let firm = Firm::start(&STRICT);
-    for options in ["--code USD", "--code BTC", "--code EUR --scale 0"] {
-        let output = firm.run("", &format!("asset create --kind currency {options}"));
-        let error = String::from_utf8_lossy(&output.stderr);
-        assert!(!output.status.success() && error.contains("such as 2 for cents"), "{options}: {error}");
-    }
-    for options in ["--code USD --kind currency --scale 2", "--code JPY --kind currency", "--code A --kind security"] {
-        firm.ctl("", &format!("asset create {options}"));
-    }
+    assert_eq!(on_hand_after(&ann, "march.csv"), 4);
+    assert_eq!(on_hand_after("", "february.csv"), 4, "the planner has imported it");
 }
