@@ -1,12 +1,16 @@
 //! What a request means if it declares nothing, and the HTTP status of a rejection.
 
-use hyper::StatusCode;
+use counterfoil::proto::v1::{self as pb, command::Body};
+use hyper::{Request, StatusCode};
 use serde_json::{Value, json};
 
 use super::client::HttpClient;
-use crate::api::node::{ANN, BOB, FUNDS, ISSUER, USD, set_up};
+use crate::api::node::{ANN, BOB, FUNDS, ISSUER, USD, set_up, transfer};
+use crate::api::old_retries::execute_unchanged;
+use crate::support::books::keyed;
 
 const EXECUTE: &str = "/v1/CommandService/Execute";
+const SUBMIT: &str = "/v1/CommandService/Submit";
 const REFUND: &str = "/v1/OperationService/RefundTransfer";
 
 async fn post(web: &HttpClient, path: &str, request: Value) -> (StatusCode, Value) {
@@ -62,7 +66,7 @@ async fn a_rejected_command_has_an_error_status_and_its_result() {
     }
     // These requests succeed, whatever the results that they report.
     for (path, request) in [
-        ("/v1/CommandService/Submit", json!({ "commands": [large] })),
+        (SUBMIT, json!({ "commands": [large] })),
         ("/v1/CommandService/Preview", json!({ "command": large })),
         ("/v1/QueryService/GetCommandResult", json!({ "scope": "TRANSFER", "key": "large" })),
     ] {
@@ -88,5 +92,44 @@ async fn a_list_has_the_markets_with_fine_prices_whatever_the_caller_declares() 
         assert_eq!(list["markets"][1]["priceDecimals"], 2, "{list}");
     }
     assert_eq!(web.get(0, "/v1/QueryService/ListMarkets?apiLevel=4").await.0, StatusCode::BAD_REQUEST);
+    cluster.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_retry_from_before_the_upgrade_gets_its_result_once_it_follows_the_error() {
+    let (cluster, web) = HttpClient::start(1).await;
+    set_up(cluster.only()).await;
+    let limits = Some(pb::TradingLimits { open_max: 500, ..Default::default() });
+    let set_limits = pb::SetTradingLimits { account_id: ANN, asset_id: USD, limits, ..Default::default() };
+    let executed = [
+        keyed("paid", Body::Transfer(transfer(ANN, BOB, USD, 2400))),
+        keyed("limits", Body::SetTradingLimits(set_limits)),
+    ];
+    execute_unchanged(cluster.only(), 0, &executed).await;
+
+    let paid = payment("paid", 2400, false);
+    for (path, body) in [(EXECUTE, json!({ "command": paid })), (SUBMIT, json!({ "commands": [paid] }))] {
+        let request = Request::post(path).header("content-type", "application/json").header("idempotency-key", "other");
+        let (.., error) = web.send(0, request.body(body.to_string().into()).expect("a request")).await;
+        assert!(error["message"].as_str().is_some_and(|it| it.contains("remove the header")), "{error}");
+        let (_, response) = post(&web, path, body).await;
+        assert!(response.to_string().contains(r#""duplicate":true"#), "{response}");
+    }
+
+    let mut with_point = paid.clone();
+    with_point["transfer"]["amount"] = json!(2400.0);
+    let set = |limits: Value, clear: Value| {
+        let set = json!({ "accountId": ANN, "assetId": USD, "limits": limits, "clear": clear });
+        json!({ "key": "limits", "setTradingLimits": set })
+    };
+    let with_zero = set(json!({ "orderMax": 0, "openMax": 500 }), Value::Null);
+    let with_clear = set(json!({ "openMax": 500 }), json!({ "orderMax": true }));
+    for (refused, remedy, corrected) in [(with_point, "without a point", paid), (with_zero, "in clear", with_clear)] {
+        let (_, error) = post(&web, EXECUTE, json!({ "command": refused })).await;
+        assert!(error["message"].as_str().is_some_and(|it| it.contains(remedy)), "{error}");
+        let (_, response) = post(&web, EXECUTE, json!({ "command": corrected })).await;
+        assert_eq!(response["result"]["duplicate"], true, "{response}");
+    }
+    assert_eq!(anns_dollars(&web).await, (FUNDS - 2400).to_string());
     cluster.stop().await;
 }

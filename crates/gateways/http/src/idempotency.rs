@@ -76,7 +76,7 @@ impl KeyHeader {
     /// Returns an error if the header is invalid, differs from the body's key, or accompanies a batch.
     pub fn apply(self, method: &Method, encoded: Vec<u8>) -> Result<Vec<u8>, HttpError> {
         if self.target == KeyTarget::Batch {
-            return Err(not_allowed("is not allowed with a batch: give each command its own key in the body"));
+            return Err(not_allowed("is not allowed with a batch: remove the header, and keep each command's key"));
         }
         let request = DynamicMessage::decode(method.descriptor.input(), encoded.as_slice());
         let mut request = request.map_err(|error| HttpError::malformed("", &error.to_string()))?;
@@ -86,7 +86,10 @@ impl KeyHeader {
             return Ok(request.encode_to_vec());
         }
         if *id != self.key? {
-            return Err(not_allowed("differs from the key or id in the body: send only one of them"));
+            // The request may be a retry, whose first attempt was executed with the body's key.
+            return Err(not_allowed(
+                "differs from the key or id in the body: remove the header, and keep the body's key",
+            ));
         }
         Ok(encoded)
     }

@@ -3,7 +3,7 @@
 //!
 //! An amount of 0 or null is passed on without `full_amount`. The services refuse it, unless it is a retry.
 
-use counterfoil_proto::schema;
+use counterfoil_proto::{schema, v1 as pb};
 use prost::encoding as wire;
 use prost_reflect::{FieldDescriptor, Kind, MessageDescriptor};
 
@@ -16,7 +16,10 @@ pub(super) fn note_zero(field: &FieldDescriptor, symbols: &mut Symbols) -> Resul
         return Ok(());
     }
     if schema::zero_means(field).is_some() {
-        return Err(malformed("must be at least 1: omit it to keep the value").with_reason("OUT_OF_RANGE"));
+        let can_clear = schema::descriptor::<pb::ClearedSettings>().get_field_by_name(field.name()).is_some();
+        let removal = if can_clear { ", or name it in clear to remove it" } else { "" };
+        let why = format!("must be at least 1: omit it to keep the value{removal}");
+        return Err(malformed(&why).with_reason("OUT_OF_RANGE"));
     }
     symbols.cleared.push(field.name().to_owned());
     Ok(())
