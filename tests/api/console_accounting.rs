@@ -1,6 +1,6 @@
 //! Tests the console's accounting pages: the account tree, statements, transactions, reports, exports and search.
 
-use counterfoil::client::{id_to_hex, key_to_bytes};
+use counterfoil::client::{id_to_hex, key_to_bytes, random_id};
 use counterfoil::proto::v1 as pb;
 use hyper::StatusCode;
 use hyper::header::{CONTENT_DISPOSITION, LOCATION};
@@ -364,9 +364,10 @@ async fn a_prefix_role_granted_in_the_console_opens_only_its_accounts() {
 
     let refund = "from=shops:bakery&to=wallets:cy&asset=USD&quantity=2";
     shows(&sam, &format!("/enter/transfer?{refund}"), &["from account shops:bakery to account wallets:cy"]).await;
-    let (_, headers, _) = sam.read(0, form("/enter/transfer", "", "same-origin", &format!("{refund}&id=b2"))).await;
+    let with_id = |fields: &str| format!("{fields}&id={:032x}", random_id().0);
+    let (_, headers, _) = sam.read(0, form("/enter/transfer", "", "same-origin", &with_id(refund))).await;
     shows(&sam, &header(&headers, LOCATION), &["2.00 USD: posted From shops:bakery"]).await;
-    let promotion = form("/enter/role", "", "same-origin", "principal=sam&role=trader&prefix=wallets&id=b3");
+    let promotion = form("/enter/role", "", "same-origin", &with_id("principal=sam&role=trader&prefix=wallets"));
     assert!(sam.read(0, promotion).await.2.contains("not allowed"));
 
     let revocation = form("/enter/role", "", "same-origin", &format!("{role}&change=revoke&id=b4"));

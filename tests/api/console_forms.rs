@@ -82,7 +82,8 @@ async fn only_an_operator_cancels_all_orders_of_a_market() {
     let action = "/enter/cancel-market-orders";
     let fields = "market=AAPL%2FUSD";
 
-    let (_, _, html) = reader.read(0, form(action, "", "same-origin", &format!("{fields}&id=e1"))).await;
+    let submission = format!("{fields}&id={:032x}", counterfoil::client::random_id().0);
+    let (_, _, html) = reader.read(0, form(action, "", "same-origin", &submission)).await;
     assert!(html.contains("not allowed"), "{html}");
     assert!(!shows(&reader, &screen, &["one side is empty"]).await.contains(action));
 

@@ -55,7 +55,7 @@ def test_a_session_sees_only_the_books_that_it_may_read(pytestconfig, tmp_path, 
     for verb in ("revoke", "client"):
         subprocess.run([binary, "certs", verb, "vendor", "--dir", cluster.certificates], check=True, capture_output=True)
     gateway.process.send_signal(signal.SIGHUP)
-    session.engine.wait_until(lambda: cluster.status(1)["security"]["revoked_certificates"], "the revocation")
+    session.engine.wait_until(lambda: cluster.status(1).get("security", {}).get("revoked_certificates"), "the revocation")
     visible.place("BUY", 1, 900)
     subscriber.expect_ledger_book()
 
