@@ -97,7 +97,7 @@ async fn a_list_has_the_markets_with_fine_prices_whatever_the_caller_declares() 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_retry_from_before_the_upgrade_gets_its_result_once_it_follows_the_error() {
-    let (cluster, web) = HttpClient::start(1).await;
+    let (mut cluster, web) = HttpClient::start_with(1, |config| config.cluster.hold_level = 5).await;
     set_up(cluster.only()).await;
     let limits = Some(pb::TradingLimits { open_max: 500, ..Default::default() });
     let set_limits = pb::SetTradingLimits { account_id: ANN, asset_id: USD, limits, ..Default::default() };
@@ -106,6 +106,7 @@ async fn a_retry_from_before_the_upgrade_gets_its_result_once_it_follows_the_err
         keyed("limits", Body::SetTradingLimits(set_limits)),
     ];
     execute_unchanged(cluster.only(), 0, &executed).await;
+    cluster.upgrade().await;
 
     let paid = payment("paid", 2400, false);
     for (path, body) in [(EXECUTE, json!({ "command": paid })), (SUBMIT, json!({ "commands": [paid] }))] {
