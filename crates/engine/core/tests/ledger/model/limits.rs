@@ -1,7 +1,10 @@
 //! Models trading limits.
 
+use std::collections::BTreeMap;
+
 use counterfoil_core::Rejection;
 use counterfoil_core::command::{Pricing, TradingLimits};
+use counterfoil_core::event::EventBody;
 use counterfoil_core::types::{Price, Side};
 
 use super::{AccountId, Amount, AssetId, Model, Order, VENUE_RULES};
@@ -93,6 +96,25 @@ impl Model {
         let is_listed = self.orders.iter().any(|other| other.id == order.id);
         let own = if is_listed { 0 } else { self.proceeds(order, None, order.open) };
         increase > 0 && self.exceeds_position(order.new.account, self.asset_received(order), own + increase).is_some()
+    }
+
+    /// Returns whether the sellers in these trades have the room that a fill-or-kill order requires. In a market that
+    /// rounds, a sale above its limit price counts one unit more than its gain.
+    pub(super) fn sellers_have_margin(&self, events: &[EventBody]) -> bool {
+        let mut sales = BTreeMap::new();
+        for event in events {
+            if let EventBody::Trade(trade) = event {
+                sales.entry(trade.maker).or_insert((trade.price, 0)).1 += i128::from(trade.quantity.0);
+            }
+        }
+        let mut margins = BTreeMap::new();
+        for order in self.orders.iter().filter(|it| it.new.side == Side::Sell && self.rounds(&self.terms_of(it).0)) {
+            if let Some(&(price, quantity)) = sales.get(&order.id).filter(|(price, _)| Some(*price) > order.limit()) {
+                let gain = self.proceeds(order, Some(price), quantity) - self.proceeds(order, None, quantity);
+                *margins.entry((order.new.account, self.asset_received(order))).or_default() += gain + 1;
+            }
+        }
+        margins.into_iter().all(|((account, asset), margin)| self.exceeds_position(account, asset, margin).is_none())
     }
 
     /// Rejects a new or replaced order that exceeds a limit.

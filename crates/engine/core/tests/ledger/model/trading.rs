@@ -302,7 +302,8 @@ impl Model {
         copy.execute(&mut tried, &mut events);
         let reason = CancelReason::PositionLimit;
         let is_at_limit = |event: &EventBody| matches!(event, EventBody::OrderCancelled(it) if it.reason == reason);
-        tried.filled == i128::from(order.new.quantity.0) && !events.iter().any(is_at_limit)
+        let is_filled = tried.filled == i128::from(order.new.quantity.0);
+        is_filled && !events.iter().any(is_at_limit) && self.sellers_have_margin(&events)
     }
 
     pub(super) fn enter(&mut self, id: CommandId, new: &NewOrder, purchase: Option<PurchaseId>) -> Vec<EventBody> {
