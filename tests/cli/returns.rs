@@ -160,11 +160,11 @@ fn an_undo_takes_the_orders_lot(admin: User, user: User, id: u32) {
 
 fn a_receipt_without_goods_allows_any_lot(admin: User) {
     admin.define(80, "INK", 0, "--source buy --lot-tracked");
-    let purchase = admin.sequence(&format!("{ORDER} --line INK=5,due=2099-01-05"));
+    let purchase = admin.sequence(&format!("{ORDER} --line INK=10,due=2099-01-05"));
     for lot in ["A", "B"] {
         admin.json(&format!("inventory receive --location 20 --from 33 --asset INK --quantity 5 --lot {lot}"));
     }
-    admin.json(&format!("production purchase receive {purchase} --quantity 5"));
+    admin.json(&format!("production purchase receive {purchase} --quantity 10"));
     let give = format!("production purchase return {purchase} --reason BAD --quantity 2");
     admin.expect(2, &give, "A (5), B (5)");
     admin.json(&format!("{give} --lot B"));
