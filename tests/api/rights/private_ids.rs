@@ -112,6 +112,7 @@ async fn a_command_that_was_requested_before_the_upgrade_is_retried_before_and_a
     set_up(node).await;
     for role in [pb::Role::Administrator, pb::Role::Operator, pb::Role::Controller] {
         grant(node, "checker", role, Over::Everything(true)).await;
+        grant(node, "client", role, Over::Everything(true)).await;
     }
     let approve = async |node: &TestNode, request: pb::CommandResult| {
         assert_eq!(request.rejection(), pb::Rejection::ApprovalPending);
@@ -121,11 +122,9 @@ async fn a_command_that_was_requested_before_the_upgrade_is_retried_before_and_a
         let results = checker.submit(pb::SubmitRequest { commands: vec![decide] }).await.unwrap().into_inner().results;
         assert_eq!(results[0].rejection(), pb::Rejection::Unspecified);
     };
-    let policy = Some(pb::ApprovalPolicy { credit_limits: true, ..Default::default() });
+    let policy = Some(pb::ApprovalPolicy { access_changes: true, credit_limits: true, ..Default::default() });
     let enabled = node.send(command(Body::SetApprovalPolicy(pb::SetApprovalPolicy { policy }))).await;
-    if enabled.rejection != 0 {
-        approve(node, enabled).await;
-    }
+    approve(node, enabled).await;
     let terms = pb::SetAccountAsset { account_id: ANN, asset_id: USD, credit_limit: 500, ..Default::default() };
     let credit = command(Body::SetAccountAsset(terms));
     let caller = AccessServiceClient::new(node.channel.clone()).get_caller(pb::GetCallerRequest {}).await.unwrap();

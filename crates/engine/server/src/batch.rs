@@ -424,6 +424,11 @@ fn check_id(id: &[u8], command: &Command, shared_ids: SharedIds, caller: &Caller
     if matches!(shared_ids, SharedIds::All) || command.key().scope == Scope::Trading {
         return Ok(());
     }
+    // A recall derives this command's id on any node. The command requires a role over everything, so the ledger denies it
+    // to this caller, and a denial uses up no id.
+    if matches!(command.body, Body::SetLot(_)) {
+        return Ok(());
+    }
     shared_ids.check(id, caller)
 }
 

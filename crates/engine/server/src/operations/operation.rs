@@ -116,12 +116,7 @@ impl Operation {
     /// Checks that the caller may use this id, and allows the [`step_id`]s that derive from it.
     pub fn with_steps_of(self, id: &[u8]) -> Result<Self, ApiError> {
         SharedIds::of(&self.caller).check(id, &self.caller)?;
-        Ok(self.with_any_ids())
-    }
-
-    /// Allows any command id. Use it alone only if the commands require a role over everything, which may use any id.
-    pub fn with_any_ids(self) -> Self {
-        Self { caller: self.caller.with_derived_ids(), ..self }
+        Ok(Self { caller: self.caller.with_derived_ids(), ..self })
     }
 
     /// Excludes all other production commands until the operation ends. Only the leader can do so.

@@ -47,7 +47,7 @@ impl Operations {
         &self,
         request: Request<pb::QuarantineRecallRequest>,
     ) -> RpcResult<pb::QuarantineRecallResponse> {
-        let operation = self.begin(&request)?.with_any_ids();
+        let operation = self.begin(&request)?;
         let request = request.into_inner();
         let earlier: Arc<Progress> = self.recalls.get(&request).unwrap_or_default();
         let mut progress = Progress { quarantined: 0, ..Progress::clone(&earlier) };
