@@ -108,9 +108,11 @@ task_guides() {
 ## Checks the Python client, with the newest grpcio.
 ## after: guides
 task_python-client() {
+  # These tests repeat the leader failures of others. The nightly part `python` runs them.
+  local repeats='quotes_through_failovers or exact_while_leaders_are_killed or keeps_its_permissions_during_failover'
   install_packages python3-venv
   build_debug
-  COUNTERFOIL_TEST_PORTS=8000 clients/python/check --newest "$binary"
+  COUNTERFOIL_TEST_PORTS=8000 PYTEST_ADDOPTS="-k 'not ($repeats)'" clients/python/check --newest "$binary"
 }
 
 ## Follows units and their value through random commands, and checks the exported books with hledger.
@@ -124,7 +126,8 @@ task_units() {
 ## after: units
 task_fix-gateway() {
   build_debug
-  COUNTERFOIL_TEST_PORTS=10000 tests/fix/check "$binary"
+  # The nightly part `market-makers` runs this test, which repeats the leader failures of test_survives_crashes.py.
+  COUNTERFOIL_TEST_PORTS=10000 tests/fix/check "$binary" -k 'not quotes_through_failovers'
 }
 
 ## Checks the TypeScript client in Node.js.
