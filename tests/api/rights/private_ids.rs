@@ -110,9 +110,12 @@ async fn a_command_that_was_requested_before_the_upgrade_is_retried_before_and_a
     let node = cluster.only();
     grant_all_roles(node).await;
     set_up(node).await;
-    for role in [pb::Role::Administrator, pb::Role::Operator, pb::Role::Controller] {
+    for role in [pb::Role::Administrator, pb::Role::Operator, pb::Role::Controller, pb::Role::Trader] {
         grant(node, "checker", role, Over::Everything(true)).await;
         grant(node, "client", role, Over::Everything(true)).await;
+    }
+    for name in ["ann", "till"] {
+        grant(node, name, pb::Role::Trader, Over::AccountId(ANN)).await;
     }
     let approve = async |node: &TestNode, request: pb::CommandResult| {
         assert_eq!(request.rejection(), pb::Rejection::ApprovalPending);
@@ -122,17 +125,38 @@ async fn a_command_that_was_requested_before_the_upgrade_is_retried_before_and_a
         let results = checker.submit(pb::SubmitRequest { commands: vec![decide] }).await.unwrap().into_inner().results;
         assert_eq!(results[0].rejection(), pb::Rejection::Unspecified);
     };
-    let policy = Some(pb::ApprovalPolicy { access_changes: true, credit_limits: true, ..Default::default() });
+    let payment_thresholds = vec![pb::PaymentThreshold { asset_id: USD, amount: 100 }];
+    let policy = Some(pb::ApprovalPolicy {
+        access_changes: true,
+        credit_limits: true,
+        payment_thresholds,
+        ..Default::default()
+    });
     let enabled = node.send(command(Body::SetApprovalPolicy(pb::SetApprovalPolicy { policy }))).await;
     approve(node, enabled).await;
     let terms = pb::SetAccountAsset { account_id: ANN, asset_id: USD, credit_limit: 500, ..Default::default() };
     let credit = command(Body::SetAccountAsset(terms));
     let caller = AccessServiceClient::new(node.channel.clone()).get_caller(pb::GetCallerRequest {}).await.unwrap();
     execute_unchanged(node, caller.into_inner().principal_id, std::slice::from_ref(&credit)).await;
+    let payment = pb::Command { id: "order-1".into(), ..command(Body::Transfer(transfer(ANN, BOB, USD, 500))) };
+    let ann = AccessServiceClient::new(channel(&pki, "ann", node)).get_caller(pb::GetCallerRequest {}).await.unwrap();
+    execute_unchanged(node, ann.into_inner().principal_id, std::slice::from_ref(&payment)).await;
 
     cluster.upgrade().await;
     let node = cluster.only();
     approve(node, node.send(credit.clone()).await).await;
     assert!(node.accept(credit).await.duplicate);
+
+    // A colleague must neither be advised to use a new key, nor use up the id of the waiting payment.
+    let retry = async |name: &str| {
+        let request = pb::SubmitRequest { commands: vec![payment.clone()] };
+        let response = CommandServiceClient::new(channel(&pki, name, node)).submit(request).await;
+        response.map(|response| response.into_inner().results.remove(0))
+    };
+    let refusal = retry("till").await.expect_err("the payment waits");
+    assert!(refusal.message().contains("waits for approval") && !refusal.message().contains("till/"), "{refusal}");
+    approve(node, retry("ann").await.unwrap()).await;
+    let result = retry("till").await.unwrap();
+    assert!(result.duplicate && result.rejection == 0, "{result:?}");
     cluster.stop().await;
 }

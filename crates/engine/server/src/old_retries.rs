@@ -10,6 +10,8 @@
 //!
 //! The history is read only for a request that would otherwise fail, and neither case can execute an old meaning.
 
+use std::collections::BTreeMap;
+
 use crate::auth::authenticate::Caller;
 use crate::errors::ApiError;
 use crate::history::{EventReader, History, HistoryReader, ReadFault};
@@ -45,6 +47,18 @@ struct RefusedCommand {
     refusal: Invalid,
 }
 
+/// The id of each request that waits for approval, by the key and the fingerprint of its command.
+type Waiting = BTreeMap<(CommandKey, u64), Sequence>;
+
+/// Replaces a refusal, whose advice would lead to a second payment.
+fn already_waiting(refusal: &Invalid, request: Sequence) -> Invalid {
+    let message = format!(
+        "belongs to a command that another principal has already sent, and that waits for approval as request {request}: \
+         do not send it with another id. Retry it unchanged after the decision"
+    );
+    Invalid::not_allowed(&refusal.field, &message)
+}
+
 /// Makes the ledger reject a command unless it is a retry, without changing its fingerprint. The command is safe even if
 /// its id leaves the key window between [`OldRetries::check_refused`] and its turn in the log.
 #[cold]
@@ -76,8 +90,15 @@ impl OldRetries {
     /// # Errors
     /// Returns the refusal of the first new command, or an error if the history cannot be read.
     pub async fn check_refused(&self, reads: &Reads, history: &History, caller: &Caller) -> Result<(), ApiError> {
-        let state = reads.inspect(Consistency::Linearizable, |ledger: &Ledger| ledger.horizons().keys).await?;
-        let (horizon, last) = (state.value, state.sequence);
+        let now = caller.principals().now();
+        let inspect = move |ledger: &Ledger| {
+            let requests = ledger.waiting_requests(now).map(|it| &it.request);
+            let waiting: Waiting = requests.map(|it| ((it.command.key(), it.command.fingerprint()), it.id)).collect();
+            (ledger.horizons().keys, waiting)
+        };
+        let state = reads.inspect(Consistency::Linearizable, inspect).await?;
+        let last = state.sequence;
+        let (horizon, waiting) = state.value;
         let (refused, by, reads_all) = (self.refused.clone(), caller.id(), !caller.needs_redaction());
         let first_new = move |reader: &HistoryReader| {
             let mut events = EventReader::new(reader);
@@ -87,7 +108,11 @@ impl OldRetries {
                     None => reader.command(&key.of_request(by), horizon, last)?,
                     first => first,
                 };
-                let Some(first) = first else { return Ok(Some(refusal)) };
+                let Some(first) = first else {
+                    // The ledger would take another principal's copy for a new command, and its rejection would use up the id.
+                    let request = fingerprints.into_iter().flatten().find_map(|it| waiting.get(&(key, it)).copied());
+                    return Ok(Some(request.map_or(refusal.clone(), |id| already_waiting(&refusal, id))));
+                };
                 let is_visible = |origin: Origin| {
                     reads_all
                         || [by, PrincipalId(0)].contains(&origin.by)
