@@ -87,7 +87,7 @@ fn operations(method: &Method) -> Value {
         post["parameters"] = vec![described(header, KEY_HEADER_DESCRIPTION)].into();
     }
     if method.executes_with_one_result() {
-        let description = "The ledger rejected the command. `result.rejection` has the reason.";
+        let description = "The ledger rejected the command. The field `rejection` has the reason.";
         post["responses"][response::REJECTED.as_str()] = json!({ "description": description, "content": content });
     }
     let mut operations = json!({ "post": post });

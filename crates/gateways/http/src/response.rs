@@ -1,6 +1,7 @@
 //! Responses: a JSON document, or a stream of server-sent events with JSON data.
 
 use std::convert::Infallible;
+use std::io;
 use std::time::Duration;
 
 use bytes::Bytes;
@@ -11,7 +12,6 @@ use http_body_util::{BodyExt as _, Empty, Full, StreamBody};
 use hyper::body::{Body as _, Frame};
 use hyper::header::{ALLOW, CACHE_CONTROL, CONTENT_LENGTH, CONTENT_TYPE, HeaderValue, WWW_AUTHENTICATE};
 use hyper::{Response, StatusCode};
-use prost::Message as _;
 use prost_reflect::MessageDescriptor;
 use tokio::time::timeout;
 use tokio_util::sync::DropGuard;
@@ -22,6 +22,7 @@ use crate::error::HttpError;
 use crate::event_id::{IdStyle, IdWriter, TIMELINE_METADATA};
 use crate::method::Method;
 use crate::text::Budget;
+use crate::wire::{Layout, Value, read_fields};
 
 /// The body of a response.
 pub type Body = UnsyncBoxBody<Bytes, Infallible>;
@@ -39,20 +40,6 @@ pub const REJECTED: StatusCode = StatusCode::UNPROCESSABLE_ENTITY;
 
 /// The name of the final event of a stream that ends with an error.
 const REFUSED: &str = "refused";
-
-/// The field that the responses of all RPCs [with one result](Method::executes_with_one_result) share.
-#[derive(prost::Message)]
-struct SingleResult {
-    #[prost(message, required, tag = "1")]
-    result: Outcome,
-}
-
-/// The field of `CommandResult` that determines the HTTP status.
-#[derive(prost::Message)]
-struct Outcome {
-    #[prost(int32, tag = "2")]
-    rejection: i32,
-}
 
 fn response(status: StatusCode, kind: &'static str, body: Body) -> Response<Body> {
     let mut response = Response::new(body);
@@ -104,15 +91,30 @@ pub async fn message(
     budget: &Budget,
     written: DropGuard,
 ) -> Result<Response<Body>, HttpError> {
-    let status = if method.executes_with_one_result() && is_rejection(&encoded)? { REJECTED } else { StatusCode::OK };
+    let status = status_of(method, &encoded).map_err(|error| HttpError::unencodable(&error))?;
     let (mut text, _) = read(method.descriptor.output(), encoded, budget).await?;
     text.push(b'\n');
     Ok(json(status, budget.keep(text, Some(written))?))
 }
 
-fn is_rejection(encoded: &[u8]) -> Result<bool, HttpError> {
-    let response = SingleResult::decode(encoded).map_err(|error| HttpError::unencodable(&error.into()))?;
-    Ok(response.result.rejection != 0)
+fn status_of(method: &Method, encoded: &[u8]) -> io::Result<StatusCode> {
+    if !method.executes_with_one_result() {
+        return Ok(StatusCode::OK);
+    }
+    let layout = Layout::of(method.descriptor.output().full_name()).ok_or(io::ErrorKind::NotFound)?;
+    Ok(if has_rejection(layout, encoded)? { REJECTED } else { StatusCode::OK })
+}
+
+/// Returns whether a response has a `rejection`, itself or in its `result`.
+fn has_rejection(layout: &Layout, encoded: &[u8]) -> io::Result<bool> {
+    for (field, value) in read_fields(layout, encoded)? {
+        match (field.name.as_str(), value, field.message()) {
+            ("rejection", Value::Number(rejection), _) => return Ok(rejection != 0),
+            ("result", Value::Bytes(result), Some(layout)) => return has_rejection(layout, result),
+            _ => {}
+        }
+    }
+    Ok(false)
 }
 
 /// Returns a stream's messages as server-sent events. A message after which a client can resume has the id of its
@@ -213,18 +215,19 @@ mod tests {
 
     #[test]
     fn the_rejection_of_every_single_result_is_found() {
-        for method in methods() {
-            let has_result = method.descriptor.output().get_field_by_name("result").is_some();
-            let is_expected = has_result && !method.reads() && method.descriptor.name() != "Preview";
-            assert_eq!(method.executes_with_one_result(), is_expected, "{}", method.path());
-        }
         for method in methods().filter(Method::executes_with_one_result) {
-            for (result, expected) in [(r#"{"duplicate":true}"#, false), (r#"{"rejection":1}"#, true), ("null", false)]
+            let output = method.descriptor.output();
+            for (outcome, expected) in
+                [(r#"{"duplicate":true}"#, StatusCode::OK), (r#"{"rejection":1}"#, REJECTED), ("{}", StatusCode::OK)]
             {
-                let text = format!(r#"{{"result":{result}}}"#);
+                let text = match output.get_field_by_name("result") {
+                    Some(_) => format!(r#"{{"result":{outcome}}}"#),
+                    None => outcome.to_owned(),
+                };
                 let mut json = serde_json::Deserializer::from_str(&text);
-                let response = DynamicMessage::deserialize(method.descriptor.output(), &mut json).expect("a response");
-                assert_eq!(is_rejection(&response.encode_to_vec()), Ok(expected), "{}: {text}", method.path());
+                let response = DynamicMessage::deserialize(output.clone(), &mut json).expect(&text);
+                let status = status_of(&method, &response.encode_to_vec()).expect("a valid response");
+                assert_eq!(status, expected, "{}: {text}", method.path());
             }
         }
     }
