@@ -4,6 +4,7 @@ mod leaders;
 pub mod load;
 
 use counterfoil_client::backups::describe_test_restore;
+use counterfoil_client::conditions;
 use counterfoil_client::health::{DISK_FREE_MIN, Observation, SILENCE_MAX_MS, schedule_finding};
 use counterfoil_proto::v1 as pb;
 use maud::{Html, html};
@@ -59,10 +60,8 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, survey: Su
     let terms = leaders::until_now(terms, status, viewer.now_ms());
     let mut others = survey.others;
     if !viewer.reads_all() {
-        // The survey has the node's permissions. Without its conditions, they are derived from the public fields.
-        for other in &mut others {
-            other.health = None;
-        }
+        // The survey has the node's permissions, so its conditions may describe backups and the archive.
+        others = others.into_iter().map(with_public_conditions).collect();
     }
     let view = ClusterView { status, others, terms, backup, backups };
     let mut worries = worries(&view);
@@ -78,6 +77,12 @@ pub async fn page(client: &ApiClient, query: &Query, viewer: &Viewer, survey: Su
         .part("led", leaders::led(&view.terms, query.get("at"), viewer.now_ms()))
         .part("happened", event_list(&happenings(&view)))
         .part("node", node(view.status, survey.process)))
+}
+
+/// Replaces the conditions of a status with those that its other fields show.
+fn with_public_conditions(mut status: pb::GetStatusResponse) -> pb::GetStatusResponse {
+    status.health = Some(pb::Health { conditions: conditions::evaluate(&status, None, None) });
+    status
 }
 
 /// Returns the health findings as sentences, most severe first.
@@ -296,6 +301,7 @@ mod tests {
             matched_index,
             silence_ms,
             voter: true,
+            in_sync: Some(matched_index > 10),
             ..pb::Member::default()
         };
         pb::GetStatusResponse {
@@ -314,7 +320,7 @@ mod tests {
 
     #[test]
     fn warnings_are_sorted_by_severity() {
-        let status = status();
+        let status = with_public_conditions(status());
         let view = view(&status, Vec::new());
         let worries = worries(&view);
         assert_eq!(worries.len(), 2, "{worries:?}");
@@ -353,6 +359,6 @@ mod tests {
             "Node 3 is 4990 log entries behind.",
             "The nodes run different versions: 0.1.0 and 0.2.0.",
         ];
-        assert_eq!(worries(&view(&follower, vec![leader])), expected);
+        assert_eq!(worries(&view(&follower, vec![with_public_conditions(leader)])), expected);
     }
 }
