@@ -18,6 +18,7 @@ mod damage;
 mod deletions;
 mod disk;
 mod faults;
+mod full_stop;
 mod generated;
 mod host;
 mod inject;

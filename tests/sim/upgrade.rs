@@ -9,15 +9,18 @@ use counterfoil_core::rules::{LEVEL_FLOOR, LEVEL_NEWEST};
 use counterfoil_node::config::Config;
 use counterfoil_rng::Rng;
 
+use crate::full_stop::LEVEL_OLD;
 use crate::host::Host;
 use crate::operator::Membership;
 
-/// The interval between two checks of the feature level.
-const POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// The interval between two checks of the nodes.
+pub const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// What a node runs.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Build {
+    /// A release below the floor.
+    Old,
     /// The previous release.
     Previous,
     /// This version, with the feature level held at that of the previous release.
@@ -31,6 +34,7 @@ impl Build {
     /// Makes a node behave like this build.
     pub fn configure(self, config: &mut Config) {
         match self {
+            Self::Old => config.raft.level_known = LEVEL_OLD,
             Self::Previous => config.raft.level_known = LEVEL_FLOOR,
             Self::Held => config.cluster.hold_level = LEVEL_FLOOR,
             Self::Newest => {}
@@ -61,15 +65,20 @@ pub fn plan(random: &mut Rng, nodes: usize, end_ms: u64) -> Vec<Replacement> {
 }
 
 /// Waits until a node has applied the newest feature level.
-///
-/// # Errors
-/// Returns an error if the level is raised although a member does not allow it.
-pub async fn watch_level(hosts: Vec<Host>, membership: Arc<Membership>, raised: Arc<AtomicBool>) -> turmoil::Result {
+pub async fn wait_for_newest_level(hosts: &[Host]) {
     let is_raised =
         |host: &Host| host.replica().is_some_and(|it| it.principals().access_policy().level == LEVEL_NEWEST);
     while !hosts.iter().any(is_raised) {
         tokio::time::sleep(POLL_INTERVAL).await;
     }
+}
+
+/// Sets `raised` once the feature level has risen.
+///
+/// # Errors
+/// Returns an error if the level is raised although a member does not allow it.
+pub async fn watch_level(hosts: Vec<Host>, membership: Arc<Membership>, raised: Arc<AtomicBool>) -> turmoil::Result {
+    wait_for_newest_level(&hosts).await;
     tracing::info!("feature level raised");
     // The set of members is uncertain during a membership change.
     let members = membership.members();

@@ -22,6 +22,7 @@ use crate::clocks::Clocks;
 use crate::damage::DamageInjector;
 use crate::disk::SYNC_US;
 use crate::faults::{self, Kind, ScheduledFault};
+use crate::full_stop;
 use crate::generated::run_generated;
 use crate::host::{Host, Tuning, name};
 use crate::inject::MEMBERS_MIN;
@@ -218,6 +219,7 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>, dir: &Path) -> Outcome {
     }
     let mut names: Vec<String> = (1..=all).map(name).collect();
     let membership = Membership::new(1..=nodes);
+    let has_full_stop = full_stop::is_for_seed(options.seed) && !tuning.access_control && !has_damage;
     for number in 1..=clients {
         let (workload_mix, notes, membership) = (workload_mix.clone(), Arc::clone(&notes), Arc::clone(&membership));
         let (client, target) = (format!("client{number}"), tuning.backup_target.clone());
@@ -226,6 +228,9 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>, dir: &Path) -> Outcome {
             let trader = Trader::new(number, all, options.seed, workload_mix, notes.clone(), membership.clone())?.run();
             if number > 1 {
                 return trader.await;
+            }
+            if has_full_stop {
+                full_stop::upgrade(&notes, &hosts[..nodes as usize]).await?;
             }
             // Three more clients share the first host, because every host slows down each step of the simulation.
             let backups = request_backups(&notes, &membership, target.as_deref(), options.seed);
@@ -240,8 +245,12 @@ pub fn run(options: Options, lockstep: &Arc<Lockstep>, dir: &Path) -> Outcome {
     }
     let mut upgrades = Rng::new(options.seed ^ UPGRADES);
     // A run with damage controls the restarts itself.
-    let raised = (upgrades.below(2) == 0 && !has_damage).then(Arc::<AtomicBool>::default);
+    let raised = (upgrades.below(2) == 0 && !has_damage && !has_full_stop).then(Arc::<AtomicBool>::default);
     notes.initial_level.store(if raised.is_some() { LEVEL_FLOOR } else { LEVEL_NEWEST }, Ordering::Relaxed);
+    if has_full_stop {
+        notes.initial_level.store(full_stop::LEVEL_OLD, Ordering::Relaxed);
+        hosts[..nodes as usize].iter().for_each(|host| host.install(Build::Old));
+    }
     let mut scheduled = Vec::new();
     if let Some(raised) = &raised {
         hosts[..nodes as usize].iter().for_each(|host| host.install(Build::Previous));
