@@ -254,6 +254,9 @@ async fn a_new_requirement_of_approval_keeps_the_others() {
     let policy_after = |options: &str| {
         request(&format!("approval require {options}"));
         let id = &cluster.json("approval list")["requests"][0]["request_id"];
+        let second = String::from_utf8(cluster.run(None, "ctl approval require --trade-corrections").stderr);
+        let second = second.expect("UTF-8");
+        assert!(second.contains(&format!("request {id} already changes the policy")), "{second}");
         cluster.ctl(&format!(
             "--certificate-file {directory}/ann.pem --key-file {directory}/ann-key.pem approval approve {id}"
         ));

@@ -94,6 +94,7 @@ async fn require(context: &mut Context, args: Require) -> Result<(), CliError> {
     } else if let Some(first) = policy_of_first_attempt(context, &args.key).await? {
         first
     } else {
+        refuse_while_a_policy_waits(context).await?;
         stored_policy(context).await?
     };
     policy.access_changes = true;
@@ -116,6 +117,18 @@ async fn require(context: &mut Context, args: Require) -> Result<(), CliError> {
         }
     }
     context.execute(args.key, set_policy(policy)).await
+}
+
+/// Refuses to add to a policy that a waiting request would replace. Each request has a whole policy, so the one that is
+/// approved last would undo the other.
+async fn refuse_while_a_policy_waits(context: &Context) -> Result<(), CliError> {
+    let sets_policy = |request: &&api::ApprovalRequest| {
+        matches!(request.command, Some(api::Command { body: Some(Body::SetApprovalPolicy(_)), .. }))
+    };
+    let requests = context.client.list(api::ListApprovalRequestsRequest::default()).await?;
+    let Some(waiting) = requests.iter().find(sets_policy) else { return Ok(()) };
+    let id = waiting.request_id;
+    Err(CliError::failed(format!("request {id} already changes the policy: approve or decline it first")))
 }
 
 /// Returns the policy that a command with this key has requested. A retry must keep the same settings, even if the stored
