@@ -230,8 +230,8 @@ class Stories:
     def corrections(self, trade: int, quantity: int) -> Story:
         for _ in range(self.random.randint(0, 3)):
             corrected = max(quantity + self.random.choice([-2, -1, -1, 0, 2]), 1)
-            price = self.price() if corrected == quantity or self.chance(0.3) else 0
-            step = yield {"correctTrade": {"tradeId": trade, "quantity": corrected, "price": price}}
+            price = {"price": self.price()} if corrected == quantity or self.chance(0.3) else {}
+            step = yield {"correctTrade": {"tradeId": trade, "quantity": corrected, **price}}
             if step.succeeded:
                 trade = step.result["tradeId"]
                 quantity = corrected
