@@ -413,7 +413,7 @@ fn accounting_permissions_match_reference_model() {
 
 #[test]
 fn venue_matches_reference_model() {
-    let Some(total) = run_all(2 * VENUE_SEQUENCES, Features { venue: true, ..Features::default() }) else { return };
+    let Some(total) = run_all(3 * VENUE_SEQUENCES, Features { venue: true, ..Features::default() }) else { return };
     total.demand(20, interesting_in_venue().iter().map(String::as_str));
     // Short sequences do not reach the limits on tiers, timers, reports, sessions and searches, and archive nothing. Their senders
     // know fine prices. A scenario of `properties.rs` returns goods and then reverses their transfer.
