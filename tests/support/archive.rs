@@ -18,6 +18,8 @@ pub const EAGER: &str = "keep_mib = 0\nvolume_mib = 0\n";
 /// Fills a journal segment with as few commands as possible: large transactions of amount zero, made from `leg`.
 pub async fn fill_segment(node: &Channel, leg: Leg) {
     const BATCH: u128 = 250;
+    /// The pinned archives have used the lower ids.
+    const FIRST_ID: u128 = 1 << 96;
     let entry = |key: usize| MetadataEntry { key: format!("k{key}"), value: "v".repeat(250) };
     let transaction = Transaction {
         legs: vec![leg],
@@ -28,7 +30,8 @@ pub async fn fill_segment(node: &Channel, leg: Leg) {
     let mut client = CommandServiceClient::new(node.clone());
     // Each record has more than 4,500 bytes, and a segment holds about 68 million bytes.
     for batch in 1..=64 {
-        let commands = (0..BATCH).map(|number| command(batch << 64 | number, Body::Transaction(transaction.clone())));
+        let first = FIRST_ID + batch * BATCH;
+        let commands = (first..first + BATCH).map(|id| command(id, Body::Transaction(transaction.clone())));
         let (request, deadline) = (SubmitRequest { commands: commands.collect() }, Instant::now() + TIMEOUT);
         let results = loop {
             match client.submit(request.clone()).await {
@@ -37,7 +40,7 @@ pub async fn fill_segment(node: &Channel, leg: Leg) {
             }
             sleep(Duration::from_millis(50)).await;
         };
-        assert!(results.iter().all(|result| result.rejection == 0), "{:?}", results[0]);
+        assert_eq!(results.iter().find(|result| result.rejection != 0), None);
     }
 }
 
